@@ -1,6 +1,6 @@
 /**
- * Measures the requests of a design's services as their callers see them. Each attempt is a request; a resend of one
- * that is still open is not.
+ * Measures the requests of a design's services as their callers see them. Each attempt is a request. A resend is one
+ * only if the network or a crash has lost the request before it.
  */
 
 import { type Address, type Message, nodeOfAddress } from '../../model/machine/effects.ts';
@@ -18,6 +18,7 @@ import type {
 import { endToEnd } from '../../model/system/meter.ts';
 import type { State } from '../../model/system/state.ts';
 import { isRelayed } from '../../patterns/orchestrators/fence.ts';
+import { policyStepFamily } from '../../patterns/orchestrators/policies.ts';
 import type { Call, Cancel, Failed, Reply } from '../../patterns/services/messages.ts';
 import { handlerOperation } from '../clients.ts';
 import type { Design, Parts } from '../design.ts';
@@ -28,6 +29,7 @@ import { LoadDefaults } from './load-defaults.ts';
 import { type CallOutcomes, ExecutionOutcomes, isDatabase, outcomeOfError } from './outcomes.ts';
 
 interface Attempt extends OpenRequest {
+  readonly from: Address;
   readonly key: string;
   readonly attempt: string | undefined;
   /** The fencing token of the orchestrator that sent it, if there are several. */
@@ -61,6 +63,11 @@ export class DesignMeter implements Meter {
   readonly #abandoned = new AbandonedCalls();
   /** The open attempts, by key. */
   readonly #open = new Map<string, readonly Attempt[]>();
+  /**
+   * The attempts of workflows that have timed out, by the address of their step. It resends those that no policy has
+   * cancelled, until its call ends.
+   */
+  readonly #expired = new Map<Address, readonly Attempt[]>();
   /** The execution of a handler whose response is sent next. */
   #done: CallOutcomes | undefined;
   #epoch = 0;
@@ -123,6 +130,9 @@ export class DesignMeter implements Meter {
         else this.#timedOut(attempt);
     if (effect.type === 'send') this.#sent(effect.envelope);
     else if (effect.type === 'local') this.#sentLocally(effect);
+    // A step that starts, as after a crash, has made no attempt yet, and one that ends resends none.
+    else if (effect.type === 'step' && (effect.before === undefined || effect.after === 'over'))
+      this.#expired.delete(effect.process);
     return effect.type === 'mark' ? this.#executions.marked(effect) : effect;
   }
 
@@ -213,6 +223,7 @@ export class DesignMeter implements Meter {
     const service = nodeOfAddress(to);
     const { key, attempt, epoch } = call;
     if (!Object.hasOwn(this.capacities, service) || (epoch ?? this.#epoch) < this.#epoch) return;
+    if (this.#expired.get(from)?.some((old) => old.attempt === attempt)) return;
     // A service does not answer an orchestrator that has been replaced.
     if (epoch !== undefined && epoch > this.#epoch) {
       this.#epoch = epoch;
@@ -224,7 +235,7 @@ export class DesignMeter implements Meter {
     const [caller, startedUs] = [nodeOfAddress(from), this.#nowUs];
     this.#open.set(key, [
       ...(this.#open.get(key) ?? []),
-      { service, operation, caller, startedUs, key, attempt, epoch, stage: 'sent' },
+      { service, operation, caller, startedUs, from, key, attempt, epoch, stage: 'sent' },
     ]);
   }
 
@@ -240,6 +251,9 @@ export class DesignMeter implements Meter {
   }
 
   #timedOut(attempt: Attempt): void {
+    const { from } = attempt;
+    if (from.includes(`/${policyStepFamily}/`))
+      this.#expired.set(from, [...(this.#expired.get(from) ?? []), attempt]);
     if (attempt.isIdle) this.#defaults.endedIdleWait();
     this.#end(attempt, attempt.isIdle ? 'cancelled' : 'failed', 'timeout');
   }

@@ -106,7 +106,11 @@ function withStore(dispatcher: AnyStateMachine, service: NamedService): AnyState
             { guard: 'isParked', actions: 'joinParked' },
             ...(on.call ?? []),
           ],
-          cancel: [{ guard: 'isParked', actions: 'forgetParked' }, on.cancel].flat(),
+          // One copy of a request can be parked while another is still in the queue.
+          cancel: [
+            { guard: 'isParked', actions: ['forgetParked', 'forget', 'noteEmpty'] },
+            on.cancel,
+          ].flat(),
           FINISHED: [{ guard: 'isTimer', actions: 'fireTimer' }, ...(on.FINISHED ?? [])],
           CHOOSE: { actions: 'takeChoice' },
           ...(service.connectionUse && { reset: { actions: 'endSession' } }),

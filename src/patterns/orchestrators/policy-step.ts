@@ -5,6 +5,9 @@
  *
  * A bulkhead keeps the permit of an abandoned attempt until its response comes. So a step with such an attempt reports
  * its result, and then drains: it passes responses on, but sends no further request.
+ *
+ * With `cancelLosers: false`, only the policies know which attempts go on. So such a step drains too, and cancels nothing
+ * itself. It passes on the cancellations and requests of its policies, which any other caller would send as well.
  */
 import { assign, emit, enqueueActions, not, setup } from 'xstate';
 import { instanceName } from '../../model/data/instance-names.ts';
@@ -16,6 +19,7 @@ import {
   send,
 } from '../../model/machine/effects.ts';
 import type { Directory } from '../composition/flow-messages.ts';
+import { builtInErrors } from '../composition/plan.ts';
 import {
   type PendingCall,
   toCallMessage,
@@ -26,7 +30,7 @@ import {
 import type { Call, Cancel, Failed, Reply, ServiceMessage } from '../services/messages.ts';
 import { reportedError } from './failures.ts';
 import type { Step } from './log.ts';
-import { hasBulkhead, leavesCalls, outlastsResult } from './permits.ts';
+import { hasBulkhead, keepsLosers, leavesCalls, outlastsResult } from './permits.ts';
 import { type PolicyStack, type StepPolicies, stepAddress } from './policies.ts';
 import {
   type StepCommand,
@@ -92,6 +96,8 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
       context.attempts.every(({ attempt = '1' }) => /^1(\.1)*$/.test(attempt));
     return leavesCalls(stack(context).policies, !isFirstSuccess);
   };
+  const followsPolicies = (context: PolicyStepContext) =>
+    !context.isRetired && stack(context).policies.some(keepsLosers);
   const drain = ({ key }: Step, layers: number) =>
     send<Drain>(stepAddress(key), { type: 'DRAIN_STEP', layers });
   const refusal = (call: PendingCall) => send(call.from, toFailedMessage(call, 'cancelled'));
@@ -116,8 +122,19 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
       isEarlyResult: ({ context, event }) =>
         isResult(context, event) &&
         (outlastsResult(stack(context).policies, openAttempts(context).length > 0) ||
+          (followsPolicies(context) && openAttempts(context).length > 0) ||
           expectsCalls(context, event)),
       hasBulkhead: ({ context }) => hasBulkhead(stack(context).policies),
+      outlastsWithdrawal: ({ context }) =>
+        hasBulkhead(stack(context).policies) || followsPolicies(context),
+      followsPolicies: ({ context }) => followsPolicies(context),
+      /** A definite failure has promised the workflow that no request takes effect later. */
+      maySend: ({ context }) => {
+        const { error = 'timeout' }: Partial<Failed> = Object(context.heard);
+        return (
+          followsPolicies(context) && ['timeout', builtInErrors.outcomeUnknown].includes(error)
+        );
+      },
       isFlushed: ({ event }) => (event as Drain).layers === 0,
       isRetired: ({ context }) => context.isRetired === true,
       isDrained: ({ context }) =>
@@ -188,7 +205,7 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         enqueue.assign({ isDraining: true });
         enqueue.emit(drain(context, stack(context).policies.length));
         if (context.isRetired) return;
-        for (const attempt of openAttempts(context))
+        for (const attempt of followsPolicies(context) ? [] : openAttempts(context))
           enqueue.emit(toService(context, toCancelMessage(attempt, true)));
         const [key, output] = [instanceName(context.key), stepOutput(context)];
         enqueue.emit(send<StepEnded>(engine, { type: 'STEP_ENDED', key, output }));
@@ -218,11 +235,15 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
       failed: responseTransitions,
       RETRY_STEP: { actions: 'repeatAttempts' },
       TAKE_BACK: [
-        { guard: 'hasBulkhead', target: '.draining', actions: 'cancelPolicies' },
+        { guard: 'outlastsWithdrawal', target: '.draining', actions: 'cancelPolicies' },
         { target: '.over', actions: ['cancelPolicies', 'cancelAttempts'] },
       ],
       SKIP_STEP: [
-        { guard: 'hasBulkhead', target: '.draining', actions: ['cancelPolicies', 'keepOutput'] },
+        {
+          guard: 'outlastsWithdrawal',
+          target: '.draining',
+          actions: ['cancelPolicies', 'keepOutput'],
+        },
         { target: '.over', actions: ['cancelPolicies', 'cancelAttempts', 'keepOutput'] },
       ],
       RETIRE: [
@@ -246,8 +267,11 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
       draining: {
         entry: 'startDraining',
         on: {
-          call: { actions: 'refuseAttempt' },
-          cancel: { actions: 'closeUnawaited' },
+          call: [{ guard: 'maySend', actions: 'sendAttempt' }, { actions: 'refuseAttempt' }],
+          cancel: [
+            { guard: 'followsPolicies', actions: 'cancelAttempt' },
+            { actions: 'closeUnawaited' },
+          ],
           reply: [{ guard: 'isResult' }, { actions: 'passUp' }],
           failed: [{ guard: 'isResult' }, { actions: 'passUp' }],
           RETRY_STEP: {},

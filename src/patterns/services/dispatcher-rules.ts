@@ -254,15 +254,21 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       forget: enqueueActions(({ context, event, enqueue }) => {
         const { key, from, attempt, answered } = event as Received<Cancel>;
         const canceller: Caller = { from, ...attemptOf({ attempt }) };
-        const held = callsOfKey(context.waiting, key).find((call) =>
-          callersOf(call).some((caller) => isSameCaller(caller, canceller)),
-        );
+        const copiesIn = (calls: readonly Held[]) =>
+          callsOfKey(calls, key).filter((call) =>
+            callersOf(call).some((caller) => isSameCaller(caller, canceller)),
+          );
+        // A service that is not idempotent holds each resent copy as a call of its own.
+        const copies = copiesIn(context.waiting);
+        const [held] = copies;
         if (held === undefined) return;
         const remainingCallers = callersOf(held).filter(
           (caller) => !isSameCaller(caller, canceller),
         );
         const cancelled = callersOf(held).filter((caller) => isSameCaller(caller, canceller));
-        if (answered === true) fail({ context, enqueue }, key, cancelled, 'cancelled');
+        // If work on a copy has begun, its result is the response.
+        if (answered === true && copiesIn(context.working).length === 0)
+          fail({ context, enqueue }, key, cancelled, 'cancelled');
         const [first, ...others] = remainingCallers;
         if (first !== undefined) {
           // Keep the call in the queue, because other callers are still waiting for it.
@@ -277,8 +283,8 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
           enqueue.assign({ waiting: withCallReplaced(context.waiting, held, remaining) });
           return;
         }
-        if (isTimed) enqueue.emit(stop('wait', held.place));
-        enqueue.assign({ waiting: withoutCall(context.waiting, held) });
+        for (const { place } of isTimed ? copies : []) enqueue.emit(stop('wait', place));
+        enqueue.assign({ waiting: copies.reduce(withoutCall, context.waiting) });
       }),
       break: assign({ isBroken: true }),
       repair: assign({ isBroken: false }),

@@ -1,9 +1,9 @@
 /** The steps that a policy takes by itself: it chooses a target, rejects, times out or hedges. */
 
+import { keepsLosers } from '../../orchestrators/permits.ts';
 import type { BulkheadOptions } from '../../resilience/bulkhead.ts';
 import type { ResolvedHedgeOptions } from '../../resilience/hedge-machine.ts';
 import type { Policy } from '../../resilience/policy.ts';
-import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { actorOf } from '../model.ts';
 import {
   awaitedOf,
@@ -18,7 +18,7 @@ import {
 import type { CallerContext } from './caller-context.ts';
 import { type CallerState, type OpenCall, requestKey } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
-import { hasQueue, passUp, rejectionsOf } from './policies.ts';
+import { hasQueue, rejectionsOf } from './policies.ts';
 import { callAt, choicesAt, depthOf, hedgeLayer, nextCopy, replacementOf } from './routes.ts';
 import type { CallerStep, TimeoutStep } from './step.ts';
 
@@ -74,7 +74,10 @@ export const timeoutsInQueue = (
 ): readonly TimeoutStep[] =>
   open.call.policies.slice(0, layer).flatMap(({ kind }, timeoutLayer) => {
     const timeout = { type: 'timeout', result: { error: 'timeout' }, timeoutLayer } as const;
-    return kind === 'timeout' ? conclude(context, state, open, timeoutLayer + 1, timeout) : [];
+    if (kind !== 'timeout') return [];
+    // An attempt that nobody cancels is sent when its turn comes.
+    const left = staysAtService(context, state, open, timeoutLayer) ? withoutAttempt(open) : open;
+    return conclude(context, state, left, timeoutLayer + 1, timeout);
   });
 
 export function* timeouts(
@@ -107,17 +110,13 @@ export function* timeouts(
  * one for free, so that its states stay finite.
  */
 function staysAtService(
-  { caller, isDurable }: CallerContext,
+  { caller }: CallerContext,
   { late }: CallerState,
   open: OpenCall,
   layer: number,
 ): boolean {
   const { call, copies } = open;
-  if (((call.policies[layer] as Policy).options as TimeoutOptions).cancelLosers !== false)
-    return false;
-  // An orchestrator cancels the requests of a call that has ended.
-  if (isDurable && passUp(open, layer + 1, { error: 'timeout' }).every((one) => 'result' in one))
-    return false;
+  if (!keepsLosers(call.policies[layer] as Policy)) return false;
   return (
     !isEndless(actorOf(caller, call.key), call) ||
     (copies === 0 && late.every((one) => requestKey(one.call) !== requestKey(call)))
