@@ -45,6 +45,8 @@ export interface NamedService extends Service, SharingOwner {
     operation: string,
     input: never,
   ) => ConnectionUse | undefined;
+  /** Whether the caller at this address is told that its call waits; see messages/default-timeout.ts. */
+  readonly isLongPoll?: (from: string) => boolean;
   /** Present if it aborts transactions after a time that the design has not chosen. */
   readonly defaultTransactionTimeoutMs?: number;
   /** The operation that only continues an earlier request, so that `errorRate` does not apply to it again. */

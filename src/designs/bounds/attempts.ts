@@ -31,6 +31,8 @@ interface Attempt {
   timelyCopies?: number | undefined;
   overdueCopy?: Due | undefined;
   hasWaited?: boolean;
+  /** Whether its caller has asked the service to end a long poll, and awaits the answer. */
+  isEnding?: boolean;
   /** Whether a free timeout has not cancelled it, so that its arrival is no fault either. */
   isLeftWaiting?: boolean;
   /** Whether it was abandoned or timed out without a fault, so that the loss of its request is one. */
@@ -187,6 +189,12 @@ export class Attempts {
       if (attempt && this.#requests.isHandler(attempt.callee)) attempt.isLost = true;
     }
     if (decision.type === 'fire' && isLimit(decision.process)) {
+      const poll = longPollEndedBy(effects);
+      if (poll !== undefined) {
+        const attempt = this.#open.get(idOf(poll));
+        if (attempt !== undefined) attempt.isEnding = true;
+        return;
+      }
       this.#expire(decision.process, step);
       const queuedIn = (state: State) => this.#requests.queuedAt(state, decision.process);
       const left = queuedIn(step.before).filter((key) => !queuedIn(step.after).includes(key));
@@ -337,7 +345,8 @@ export class Attempts {
       this.slowTimeouts++;
   }
 
-  #isWaiting(state: State, { phase, call }: Attempt): boolean {
+  #isWaiting(state: State, { phase, call, isEnding }: Attempt): boolean {
+    if (isEnding) return false;
     if (phase === 'request' && this.#requests.wouldWait(state, call)) return true;
     return this.#requests.isHeld(state, call);
   }
@@ -359,6 +368,12 @@ function idOf({ from, to, message }: Envelope): string {
 
 const sentIn = (effects: readonly Executed[]): readonly Envelope[] =>
   effects.flatMap((effect) => (effect.type === 'send' ? effect.envelope : []));
+
+/** The cancellation, if these effects of a timeout only ask a service to end a long poll. That is never a fault. */
+const longPollEndedBy = (effects: readonly Executed[]): Envelope | undefined =>
+  effects.some((effect) => effect.type === 'local' && effect.message.type !== 'FINISHED')
+    ? undefined
+    : sentIn(effects).find(({ message }) => (message as Cancel).answered);
 
 export const hasMark = (effects: readonly Executed[], name: string): boolean =>
   effects.some((effect) => effect.type === 'mark' && effect.name === name);

@@ -28,8 +28,8 @@ import {
   viewOf,
 } from '../design.ts';
 import type { HostView } from '../host.ts';
+import { defaultTimeout, hasLongPolls } from '../messages/default-timeout.ts';
 import { isUnlimited } from '../messages/host-node.ts';
-import { defaultTimeout } from '../messages/job-node.ts';
 import { designView, hostView, waitsForHandlers } from '../messages/view.ts';
 import { type HistoryEvent, type Outcome, replay } from '../stepper.ts';
 import type { CallInstruction } from '../steps.ts';
@@ -222,6 +222,7 @@ function callBuilder(
           graph.tooSlow.add(`${name}.${written?.operation ?? operation}`);
         isInGraph = true;
       },
+      ...(needsTimeout && hasLongPolls(named) && { isLongPoll: true }),
       ...(operation === named.continuesWith && { isContinuation: true }),
     };
     const use = connectionUseOf(named, request);

@@ -6,12 +6,10 @@ import { withRemark } from '../../checker/with-remark.ts';
 import { keyOfInstance } from '../../model/data/instance-names.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
-import { boundsOf } from '../../model/system/ticks.ts';
 import { type Attempt, isOptional } from '../../patterns/calls/plan/task.ts';
-import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
 import { isTimeoutName } from '../components/database-connections.ts';
 import type { Parts } from '../design.ts';
-import { defaultTimeout, isDefaultTimeout } from '../messages/job-node.ts';
+import { defaultTimeout, defaultTimeoutMs, isDefaultTimeout } from '../messages/default-timeout.ts';
 
 /** A timer that never fires before the constraint ends the search can cause anything after it. */
 export function withCutOffTimers(result: CheckResult, attempts: readonly Attempt[]): CheckResult {
@@ -59,7 +57,7 @@ export function withDefaultLimits(
   const refuted = properties.filter((one) => one.verdict === 'violated' && one.counterexample);
   const fired = refuted
     .flatMap(({ counterexample }) => wholeRun ?? (counterexample as RunFile).decisions)
-    .flatMap(({ decision }) => (decision.type === 'fire' ? [decision.process.split('/')] : []));
+    .flatMap(({ decision }) => (decision.type === 'fire' ? [decision.process] : []));
   // A deadline can pass while a timeout is still running.
   const isOnlyRun =
     refuted.length > 0 && (!calls.durations || refuted.every(({ kind }) => isSafety(kind)));
@@ -78,13 +76,14 @@ export function withDefaultLimits(
       if (ms === undefined) return [];
       const hasFired =
         timers.some((seen) => seen.fired.some((one) => one.service === service && one.ms === ms)) ||
-        fired.some(([node, , name = '']) => node === service && isTimeoutName(keyOfInstance(name)));
+        fired
+          .map((address) => address.split('/'))
+          .some(([node, , name = '']) => node === service && isTimeoutName(keyOfInstance(name)));
       return hasFired ? ({ option: 'transactionTimeoutMs', ms, service } as const) : [];
     },
   );
-  const [ms] = boundsOf((defaultTimeout.options as TimeoutOptions).after);
   const defaultLimits = [
-    ...(shapesCalls ? [{ option: 'timeout', ms } as const] : []),
+    ...(shapesCalls ? [{ option: 'timeout', ms: defaultTimeoutMs } as const] : []),
     ...ofTransactions,
   ];
   return defaultLimits.length === 0 ? result : { ...result, calls: { ...calls, defaultLimits } };

@@ -3,7 +3,7 @@ import { boundsOf } from '../../model/system/ticks.ts';
 import { reroutes } from '../../patterns/calls/semantics/routes.ts';
 import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
 import type { Parts } from '../design.ts';
-import { defaultTimeout } from '../messages/job-node.ts';
+import { defaultTimeout } from '../messages/default-timeout.ts';
 import type { NamedService } from '../store.ts';
 
 /** The least and the greatest time, as far as they are declared. */

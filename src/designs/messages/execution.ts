@@ -8,10 +8,11 @@ import { mergeFields } from '../../model/data/merge-fields.ts';
 import { isEqualData } from '../../model/data/plain-data.ts';
 import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
 import type { AlertChange } from '../../model/machine/process.ts';
-import { callersOf, type Held } from '../../patterns/services/held.ts';
+import { type Caller, callersOf, type Held } from '../../patterns/services/held.ts';
 import {
   type Attempt,
   attemptOf,
+  type Blocked,
   type Failed,
   type Reply,
 } from '../../patterns/services/messages.ts';
@@ -38,6 +39,8 @@ export interface ParkedCall extends Held {
   readonly choices: readonly number[];
   /** The number of alternatives of its next choice; 0 if it is blocked. Absent until it has run on this store. */
   readonly alternatives?: number;
+  /** Set once a caller has been told that it is blocked. */
+  readonly isReported?: true;
 }
 
 export interface StoreContext {
@@ -77,6 +80,16 @@ export class Execution implements StoreContext {
     // The worker's slot is dropped, so that equal parked calls are equal states.
     this.parked = [...this.parked, mergeFields(call, { place: '', choices: [] })];
     this.#runParked();
+  }
+
+  /** Tells the callers of a long poll that their call is blocked. */
+  report(call: ParkedCall, callers: readonly Caller[]): ParkedCall {
+    const polling = callers.filter(({ from }) => this.#service.isLongPoll?.(from));
+    for (const caller of polling)
+      this.effects.push(
+        send<Blocked>(caller.from, { type: 'blocked', key: call.key, ...attemptOf(caller) }),
+      );
+    return polling.length > 0 ? mergeFields(call, { isReported: true } as const) : call;
   }
 
   /** Answers the choice of the first call that has one. */
@@ -166,7 +179,9 @@ export class Execution implements StoreContext {
     if ('isBlocked' in attempt) {
       const hasOtherWay =
         call.choices.length > 0 && applyRequest(this.#service, this.store, request).length > 0;
-      return mergeFields(call, hasOtherWay ? { choices: [] } : { choices: [], alternatives: 0 });
+      if (hasOtherWay) return mergeFields(call, { choices: [] });
+      const blocked = mergeFields(call, { choices: [], alternatives: 0 });
+      return call.isReported ? blocked : this.report(blocked, callersOf(call));
     }
     const state = sharedStateOf(this.store);
     const expires = this.#service.retention !== undefined;

@@ -16,14 +16,13 @@ import {
 import { defineNode, defineProcess, type Node, type Process } from '../../model/machine/process.ts';
 import { stackPolicies } from '../../patterns/resilience/caller.ts';
 import { toCallMessage } from '../../patterns/resilience/policy.ts';
-import { timeout } from '../../patterns/resilience/timeout.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Services } from '../../patterns/services/services.ts';
 import { mapValues } from '../data.ts';
 import type { Parts } from '../design.ts';
-import { isOrchestrator } from '../design.ts';
 import { endlessWorker, pauseAfterFailureMs } from '../host.ts';
 import type { HistoryEvent, Outcome, PendingStep, Program } from '../stepper.ts';
+import { defaultTimeout } from './default-timeout.ts';
 import { advance, eventOf, keyOf, type Position, startPosition, targetOf } from './progress.ts';
 import { type Probe, resetsFor } from './session-probes.ts';
 import { expiredTimer, startTimer, stopTimer, timerFamily } from './timer.ts';
@@ -36,19 +35,6 @@ export interface JobRecord {
 interface Context extends JobRecord, Position {
   /** The number of times that a worker has started again since its last restart. */
   readonly round: number;
-}
-
-/** The limit of a call whose policies have none. A request is sent once, so without it a lost one would hang the job. */
-export const defaultTimeout = timeout({ after: constant(1000) });
-
-/** Whether the process with this address, split at its slashes, is the timer of such a limit. */
-export function isDefaultTimeout(
-  parts: Parts,
-  [node = '', family = '']: readonly string[],
-): boolean {
-  const [isLimit, stack = ''] = /^(?:(.+)-)?timeout-limit$/.exec(family) ?? [];
-  if (!isLimit || isOrchestrator(parts, node)) return false;
-  return !parts.stacks[stack]?.policies.some(({ kind }) => kind === 'timeout');
 }
 
 /** The processes of the policies on a node, and the address of the outermost one of each stack. */

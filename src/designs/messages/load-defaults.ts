@@ -12,7 +12,7 @@ import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
 import { isTimeoutName } from '../components/database-connections.ts';
 import { defaultVisibilityMs } from '../components/queue.ts';
 import { type Design, defaultResendAfter, type Parts } from '../design.ts';
-import { defaultTimeout, isDefaultTimeout } from './job-node.ts';
+import { defaultTimeout, isDefaultTimeout } from './default-timeout.ts';
 
 /** The timers of the client and of the orchestrators whose delay is `resendAfter`. */
 const resendTimer = /\.(again|resend)\./;
@@ -46,7 +46,7 @@ export class LoadDefaults {
     const address = decision.process.split('/');
     const [node = '', family, name = ''] = address;
     if (resendTimer.test(decision.timer)) this.#fired = 'resend';
-    else if (isDefaultTimeout(this.#parts, address)) {
+    else if (isDefaultTimeout(this.#parts, decision.process)) {
       this.#fired = 'timeout';
       this.#timeouts++;
     } else if (

@@ -174,11 +174,12 @@ function storeRules(service: NamedService) {
     takeChoice: action<Choose>(({ event }, execution) => execution.choose(event.index)),
     joinParked: action<Received<Call>>(({ event }, execution) => {
       const sender = { from: event.from, ...attemptOf(event) };
-      execution.parked = execution.parked.map((call) =>
-        call.key !== event.key || callersOf(call).some((caller) => isSameCaller(caller, sender))
-          ? call
-          : { ...call, others: [...(call.others ?? []), sender] },
-      );
+      execution.parked = execution.parked.map((call) => {
+        if (call.key !== event.key || callersOf(call).some((one) => isSameCaller(one, sender)))
+          return call;
+        const joined = { ...call, others: [...(call.others ?? []), sender] };
+        return call.isReported ? execution.report(joined, [sender]) : joined;
+      });
     }),
     forgetParked: action<Received<Cancel>>(({ event }, execution) => {
       const { key, from, answered } = event;

@@ -18,6 +18,7 @@ import type { ProcessesByName } from '../view.ts';
 import { parametersForWorkload, targetsParameter } from '../workload-targets.ts';
 import { openCalls } from './client-calls.ts';
 import { clientNode } from './client-node.ts';
+import { hasLongPolls, isDefaultTimeout } from './default-timeout.ts';
 import { designDisplay } from './display.ts';
 import { withHandlers } from './handler-desk.ts';
 import { hostNode } from './host-node.ts';
@@ -74,7 +75,11 @@ export function messageLevel(
 function nodesOf(design: Design, values: Parameters, timeoutMs: number | undefined): Nodes {
   const { resendAfter } = design;
   const [parts, starts] = [design.build(values), startDelays(design, values)];
-  const services = withHandlers(registry(parts.services) as Services<string>, parts);
+  const isLongPoll = (from: string) => isDefaultTimeout(parts, from);
+  const servers = mapValues(parts.services, (one) =>
+    hasLongPolls(one) ? { ...one, isLongPoll } : one,
+  );
+  const services = withHandlers(registry(servers) as Services<string>, parts);
   const jobs: Nodes = Object.fromEntries([
     ...parts.programs
       .filter(({ process }) => process.kind !== 'workflow')

@@ -23,6 +23,8 @@ interface Sent {
   /** Whether its caller has stopped waiting for it. */
   isLate?: boolean;
   hasArrived?: boolean;
+  /** Whether a timeout has asked the service to end its wait. */
+  isEnding?: boolean;
   /** The lane of the execution of a handler that serves it. */
   servedBy?: string;
   /** The executions whose response is under way. */
@@ -82,6 +84,17 @@ export class Calls {
     if (sent !== undefined) sent.hasArrived = true;
   }
 
+  /** A timeout asks the service to end a wait. The call goes on until the answer arrives. */
+  askToEnd(request: Attempt): void {
+    const sent = this.#sent(request);
+    if (sent !== undefined) sent.isEnding = true;
+  }
+
+  /** Whether the message confirms the end of such a wait, which is shown as the timeout. */
+  endsWait(message: Partial<Failed>): boolean {
+    return message.error === 'cancelled' && this.#sent(message as Failed)?.isEnding === true;
+  }
+
   /** The message of a call that is lost or still under way. */
   missingOf(key: string): 'request' | 'response' | undefined {
     const sent = [...(this.#calls.get(key)?.attempts.values() ?? [])].filter((one) => !one.isLate);
@@ -111,7 +124,8 @@ export class Calls {
   /** A service has executed or refused a request, or a handler has ended. */
   execute(response: Reply | Failed, aboutKey?: 'deduplicated' | 'key expired'): Draft | undefined {
     const sent = this.#sent(response);
-    if (sent === undefined || 'isLost' in response) return undefined;
+    if (sent === undefined || 'isLost' in response || this.endsWait(response as Failed))
+      return undefined;
     const { key } = response;
     const { lane } = this.#callers.about(key);
     const outcome = this.#notation.outcomeOf(lane, sent.request, resultOf(response));

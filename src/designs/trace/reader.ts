@@ -11,8 +11,9 @@ import { nodeOfDecision } from '../../model/relation/causality.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import type { View } from '../../model/system/view.ts';
 import { isRelayed } from '../../patterns/orchestrators/fence.ts';
-import type { Call, Failed } from '../../patterns/services/messages.ts';
+import type { Call, Cancel, Failed } from '../../patterns/services/messages.ts';
 import { isOrchestrator, type Parts } from '../design.ts';
+import { isDefaultTimeout } from '../messages/default-timeout.ts';
 import type { Begin } from '../messages/handler-desk.ts';
 import type { HostContext } from '../messages/host-steps.ts';
 import type { Outcome } from '../stepper.ts';
@@ -30,6 +31,9 @@ const breakerEvents: Readonly<Record<string, string>> = {
   'half-opened': 'becomes half-open',
   closed: 'closes',
 };
+
+const isExpiry = (event?: Message & { readonly family?: string }): boolean =>
+  event?.type === 'FINISHED' && /(timeout|fallback)\d*-limit$/.test(event.family ?? '');
 
 export class DesignReader {
   readonly drafts = new Drafts();
@@ -178,6 +182,12 @@ export class DesignReader {
       const response = asResponse(message);
       if (message.type === 'call' && this.#serves(to)) calls.note(message as Call, true);
       else if (response !== undefined && this.#serves(from)) calls.execute(response);
+      else if (
+        (message as Cancel).answered &&
+        isDefaultTimeout(this.#parts, from) &&
+        isExpiry(this.#lastEvents.get(from))
+      )
+        calls.askToEnd(message as Cancel);
     } else if (effect.type === 'step') {
       const { process, event } = effect;
       this.#lastEvents.set(process, event);
@@ -220,8 +230,9 @@ export class DesignReader {
     const isPolicy = Object.keys(this.#parts.stacks).some((stack) =>
       sender.startsWith(`${stack}-`),
     );
-    if (cause?.type === 'FINISHED' && /(timeout|fallback)\d*-limit$/.test(cause.family ?? '')) {
-      const isWaiting = this.#isWaiting(key);
+    const isWaitOver = isDefaultTimeout(this.#parts, from) && calls.endsWait(cause as Failed);
+    if (isExpiry(cause) || isWaitOver) {
+      const isWaiting = isWaitOver || this.#isWaiting(key);
       const say = (call: string) => `${call} times out${isWaiting ? ' while it waits' : ''}`;
       const draft = calls.fail(message as Call, 'timeout', say, isWaiting);
       const { step } = this.callers.awaited.get(key) ?? {};

@@ -50,6 +50,8 @@ export interface Call {
   readonly isLocal?: boolean;
   /** Whether its timeout only stands for the detection of a loss, so that it waits as long as its service has it. */
   readonly isUnlimited?: boolean;
+  /** Whether its innermost timeout asks the service to end the wait, once the request has been blocked. */
+  readonly isLongPoll?: boolean;
   /** Called when a search comes to the call. A look ahead also builds calls that no execution makes. */
   onSent?(): void;
   readonly connection?: Connection;

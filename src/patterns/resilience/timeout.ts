@@ -1,18 +1,21 @@
 /**
  * Timeout: a limit on the response time. `cooperate` cancels the call in the layers below and waits for their response.
  * `abandon` fails the call immediately; work that has started continues, occupies its worker and still has its effect.
+ *
+ * A service that reports a call as `blocked` makes it a long poll. The policy then cooperates first, and abandons the call
+ * only if the limit passes once more. Only the default timeout of a design gets such reports.
  */
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { type Effect, type Received, send, start, stop } from '../../model/machine/effects.ts';
 import { defineProcess } from '../../model/machine/process.ts';
-import type { Cancel, Failed, Reply, ServiceMessage } from '../services/messages.ts';
+import type { Blocked, Cancel, Failed, Reply, ServiceMessage } from '../services/messages.ts';
 import {
   assignSlot,
+  findCallOfMessage,
   findHeldCall,
   type Placed,
-  type PolicyArgs,
   type PolicyEvent,
   replaced,
   timerFamily,
@@ -47,14 +50,20 @@ export interface TimeoutOptions {
 export interface Limited extends Placed {
   /** Set if the call has timed out and the policy still waits for its response. */
   readonly isLate?: true;
+  /** Set if its service has reported that it waits. */
+  readonly isLongPoll?: true;
 }
 
 export interface TimeoutContext {
   readonly calls: readonly Limited[];
 }
 
-function findCall({ context, event }: PolicyArgs<TimeoutContext>): Limited | undefined {
-  return findHeldCall(context.calls, event);
+type TimeoutEvent = PolicyEvent | Received<Blocked>;
+
+function findCall({ context, event }: { context: TimeoutContext; event: TimeoutEvent }) {
+  return event.type === 'blocked'
+    ? findCallOfMessage(context.calls, event)
+    : findHeldCall(context.calls, event);
 }
 
 function timeoutMachine(
@@ -65,7 +74,7 @@ function timeoutMachine(
   return setup({
     types: {
       context: {} as TimeoutContext,
-      events: {} as PolicyEvent,
+      events: {} as TimeoutEvent,
       emitted: {} as Effect<ServiceMessage>,
     },
     guards: {
@@ -74,6 +83,10 @@ function timeoutMachine(
       isUnknown: (args) => findCall(args) === undefined,
       isAnswered: ({ event }) => (event as Cancel).answered === true,
       isCooperative: () => mode === 'cooperate',
+      endsLongPoll: (args) => {
+        const { isLongPoll, isLate } = findCall(args) as Limited;
+        return isLongPoll === true && !isLate;
+      },
       tellsNobody: () => !cancelLosers,
     },
     actions: {
@@ -113,11 +126,18 @@ function timeoutMachine(
           return replaced(args.context.calls, call, { ...call, isLate: true });
         },
       }),
+      noteLongPoll: assign({
+        calls: (args) => {
+          const call = findCall(args) as Limited;
+          return replaced(args.context.calls, call, { ...call, isLongPoll: true });
+        },
+      }),
+      restartLimit: emit((args) => start(family, String((findCall(args) as Limited).place), {})),
       forget: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event });
         if (call === undefined) return;
         enqueue.assign({ calls: without(context.calls, call) });
-        if (event.type !== 'FINISHED' && call.isLate !== true)
+        if (event.type !== 'FINISHED' && (!call.isLate || call.isLongPoll))
           enqueue.emit(stop(family, String(call.place)));
       }),
     },
@@ -131,6 +151,7 @@ function timeoutMachine(
           call: [{ guard: 'isUnderWay' }, { actions: 'begin' }],
           reply: [{ guard: 'isUnknown' }, { actions: ['passOn', 'forget'] }],
           failed: [{ guard: 'isUnknown' }, { actions: ['passOn', 'forget'] }],
+          blocked: [{ guard: 'isUnknown' }, { actions: 'noteLongPoll' }],
           cancel: [
             { guard: 'isUnknown' },
             { guard: 'isAnswered', actions: 'tellBelow' },
@@ -139,6 +160,7 @@ function timeoutMachine(
           FINISHED: [
             { guard: 'isUnknown' },
             { guard: 'isCooperative', actions: ['askToStop', 'noteLate'] },
+            { guard: 'endsLongPoll', actions: ['askToStop', 'noteLate', 'restartLimit'] },
             { guard: 'tellsNobody', actions: ['failLate', 'forget'] },
             { actions: ['failLate', 'tellBelow', 'forget'] },
           ],

@@ -36,6 +36,13 @@ export interface Probe {
   readonly attempt?: string;
 }
 
+/** Tells a caller that its call waits in `block()`, so that it can end that wait as a long poll. */
+export interface Blocked {
+  readonly type: 'blocked';
+  readonly key: string;
+  readonly attempt?: string;
+}
+
 export interface Reply {
   readonly type: 'reply';
   readonly key: string;

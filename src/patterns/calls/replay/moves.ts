@@ -88,6 +88,15 @@ export function messageMoves(
   const hasInterruptedWrite = (state: State, node: string): boolean =>
     interrupted.includes(node) && tailLength(nodeAt(state, nodeOf(`${node}/main`)).disk) > 0;
 
+  /**
+   * At the call level, a timeout is one step. It is one move too if its caller has not learnt that the call is blocked, and
+   * so does not wait for the service to end a long poll. In a queue, that report would hold up the response.
+   */
+  const isLeftInFlight = (decision: Decision): boolean =>
+    decision.type === 'deliver' &&
+    decision.message.type === 'blocked' &&
+    !isQueue(instance.network);
+
   /** Undefined for an internal decision. */
   function kindOf(state: State, decision: Decision): MoveKind | undefined {
     switch (decision.type) {
@@ -145,6 +154,7 @@ export function messageMoves(
         (decision) =>
           isActing(decision) &&
           !isDuplicate(decision) &&
+          !isLeftInFlight(decision) &&
           kindOf(state, decision) === undefined &&
           !(leavesWrite && decision.type === 'durable' && interrupted.includes(decision.node)),
       );

@@ -10,7 +10,7 @@ import type { CallerState } from '../../semantics/caller-state.ts';
 import { byIndex, type Step, type Tables } from '../../tables.ts';
 import { beyond, CallSpace, type SpaceOptions } from '../explicit/space.ts';
 import { startsOf, timerStartsOf } from './clock-starts.ts';
-import { guardOf, lateGuard, type Wait } from './clocks.ts';
+import { guardOf, lagAfter, lateGuard, type Wait } from './clocks.ts';
 import { columnWaits } from './column-waits.ts';
 import { type Clock, type ClockChange, type ClockSet, LocalClocks } from './local-clocks.ts';
 import { allowsIdleResend, idleResend, isResendWhileDown, resendGuard } from './resend-times.ts';
@@ -97,7 +97,7 @@ export class Automaton {
   readonly #options: AutomatonOptions;
   readonly #mayPause: boolean;
   readonly #hasDuplication: boolean;
-  readonly #resends: Durations['resends'];
+  readonly #durations: Durations;
   readonly #clocks: LocalClocks;
   readonly #waits: ReturnType<typeof columnWaits>;
   /** Whether the time in this row counts for no deadline. */
@@ -127,7 +127,7 @@ export class Automaton {
     this.#options = options;
     this.#mayPause = durations.pauses > 0;
     this.#hasDuplication = faults.duplication;
-    this.#resends = durations.resends;
+    this.#durations = durations;
     this.#clocks = new LocalClocks(durations.callsWithinMs);
     this.#waits = columnWaits(tables, durations);
     this.#unstartedIn = tables.callers.map(({ caller, states }) =>
@@ -196,7 +196,8 @@ export class Automaton {
       if (!hasCost(cost)) return;
       const action = this.#actionOf(step);
       const { actor, due } = action;
-      if (this.#resends === 'after restart' && isResendWhileDown(step, clocks, actor)) return;
+      if (this.#durations.resends === 'after restart' && isResendWhileDown(step, clocks, actor))
+        return;
       const guard =
         due === undefined
           ? 0
@@ -213,7 +214,7 @@ export class Automaton {
     if (this.#options.deadlines.length > 0 && hasCost(noFaults) && !this.#isSuspended(from.row))
       found.push(...this.#misses(from, mayBeDue));
     if (this.#mayPause && hasCost(oneFault.pauses)) found.push(...this.#pauses(from));
-    if (this.#resends === 'periodic' && hasCost(noFaults))
+    if (this.#durations.resends === 'periodic' && hasCost(noFaults))
       found.push(...this.#idleResends(from, mayBeDue));
     return found;
   }
@@ -320,8 +321,12 @@ export class Automaton {
     const isInvolved = column === action.actor || column === action.restarted;
     if (!isInvolved && waits === earlier) return undefined;
     const entry = set.changes.at(isInvolved ? action : earlier).at(waits);
+    const { step, actor } = action;
+    const isOwnStep = column === actor;
+    const mayLag = isOwnStep && step.of === 'caller' && !this.#tables.isExact;
     entry.value ??= this.#clocks.changed(set, column, waits, {
-      isOwnStep: column === action.actor,
+      isOwnStep,
+      lagMs: mayLag ? lagAfter(step.step, this.#durations) : 0,
       starts: this.#startsIn(column, action),
     });
     return entry.value;

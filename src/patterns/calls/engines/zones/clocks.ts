@@ -69,6 +69,10 @@ export interface Wait {
   readonly code?: string | undefined;
   /** The wait has no clock while this request is blocked at its service. */
   readonly unlessBlocked?: Call | undefined;
+  /** For the timeout of a long poll: its request, and what replaces `maxMs` while that is blocked, and afterwards. */
+  readonly longPoll?: { readonly call: Call; readonly blockedMs: number; readonly laterMs: number };
+  /** Whether that request is blocked now. */
+  readonly isBlocked?: true;
   /** Whether the clock only goes on if it is running, and does not start. */
   readonly isKeptOnly?: boolean;
   /** Whether the clock has any value once its request is unblocked. */
@@ -147,7 +151,12 @@ function waitsOfCall(caller: CallerModel, open: OpenCall, durations: Durations):
     const [minMs, maxMs] = boundsOf(after);
     // An orchestrator logs the failure of a call before it goes on, but not that of an attempt.
     const logMs = isDurable && mayEndCall(open, layer) ? callsWithinMs : 0;
-    if (call.isUnlimited !== true) waits.push(wait('timeout', key, minMs, maxMs + logMs));
+    if (isLongPoll(call, layer)) {
+      // It takes a call to end the wait, which may itself have begun that late; see `lagAfter`. A loss takes the limit once more.
+      const laterMs = 2 * maxMs + callsWithinMs;
+      const blockedMs = isLoss(idle) ? laterMs : maxMs + 2 * callsWithinMs;
+      waits.push({ ...wait('timeout', key, minMs, maxMs), longPoll: { call, blockedMs, laterMs } });
+    } else if (call.isUnlimited !== true) waits.push(wait('timeout', key, minMs, maxMs + logMs));
     // The next keepalive reveals a loss.
     else if (isLoss(idle))
       waits.push(wait('timeout', key, 0, maxMs + graceMs + callsWithinMs + restartsWithinMs));
@@ -162,6 +171,15 @@ function waitsOfCall(caller: CallerModel, open: OpenCall, durations: Durations):
     waits.push(wait('backoff', call.key, ...backoffOf(open, idle, durations.countsRetries)));
   return waits;
 }
+
+const isLongPoll = ({ isLongPoll, policies }: Call, layer: number): boolean =>
+  isLongPoll === true && layer === policies.length - 1;
+
+/** A service ends a long poll in this step, but its caller learns of that later. So the waits that begin can end this much later. */
+export const lagAfter = (step: CallerStep, { callsWithinMs }: Durations): number =>
+  step.type === 'timeout' && step.whileBlocked && isLongPoll(step.call, step.timeoutLayer)
+    ? callsWithinMs
+    : 0;
 
 /** A handler works from the admission on. A later attempt can join one that is blocked, whose work is done. */
 function waitForWork({ call, route }: OpenCall, { callsWithinMs }: Durations): Wait {

@@ -35,7 +35,8 @@ export function columnWaits(
       const all = waitsOf(caller, states[state] as CallerState, durations);
       if (isExact) all.push(...resendWaits(caller, states[state] as CallerState, durations));
       const conditions = all.flatMap((wait) => {
-        const call = wait.unlessBlocked;
+        // A witness has the times of a replay, in which a long poll ends at its limit.
+        const call = wait.unlessBlocked ?? (isExact ? undefined : wait.longPoll?.call);
         if (call === undefined) return [];
         const column = services.findIndex(({ service }) => service === call.service);
         const executionsIn = serviceTable(call.service).executionsOf(call);
@@ -50,9 +51,10 @@ export function columnWaits(
       const { all, conditions, byBlocked } = waitsIn(row[services.length + at] as number);
       let entry = byBlocked;
       for (const { wait, isBlocked } of conditions) if (isBlocked(row)) entry = entry.at(wait);
-      entry.value ??= all.filter(
-        (one) => !conditions.some(({ wait, isBlocked }) => wait === one && isBlocked(row)),
-      );
+      entry.value ??= all.flatMap((one): Wait | [] => {
+        if (!conditions.some(({ wait, isBlocked }) => wait === one && isBlocked(row))) return one;
+        return one.longPoll ? { ...one, isBlocked: true } : [];
+      });
       return entry.value;
     };
   });

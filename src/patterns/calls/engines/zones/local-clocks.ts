@@ -17,6 +17,8 @@ export interface Clock {
   /** Infinity while the clock is paused. */
   readonly max: number;
   readonly isPaused: boolean;
+  /** For the timeout of a long poll: whether its request has been blocked. */
+  readonly hasWaited?: true;
 }
 
 /** Interned, so equal sets are the same object. */
@@ -52,12 +54,18 @@ export class LocalClocks {
     {
       isOwnStep,
       starts,
-    }: { isOwnStep?: boolean; starts?: ReadonlyMap<string, Start> | undefined } = {},
+      lagMs = 0,
+    }: {
+      isOwnStep?: boolean;
+      lagMs?: number;
+      starts?: ReadonlyMap<string, Start> | undefined;
+    } = {},
   ): ClockChange {
     const clocks: Clock[] = [];
     const sources: number[] = [];
     const numberOf = (wanted?: string) => 1 + running.findIndex(({ name }) => name === wanted);
-    for (const { kind, name, code, minMs, maxMs, isKeptOnly, isUnknownIfUnblocked } of waits) {
+    for (const wait of waits) {
+      const { kind, name, code, minMs, maxMs, isKeptOnly, isUnknownIfUnblocked } = wait;
       const start = starts?.get(name);
       const kept = start === undefined ? running[numberOf(name) - 1] : undefined;
       if (kept === undefined && isKeptOnly === true) continue;
@@ -69,9 +77,11 @@ export class LocalClocks {
       // A wait of no time may take as long as a call. So no loop of such waits can stop the time.
       const max = isPaused
         ? Infinity
-        : toMicroseconds(maxMs) || (kind === 'instant' ? 0 : toMicroseconds(this.#callsWithinMs));
+        : kind === 'instant'
+          ? 0
+          : toMicroseconds(lagMs) + (toMicroseconds(maxMs) || toMicroseconds(this.#callsWithinMs));
       const [id, min] = [this.#idOf(`${owner} ${name}`), toMicroseconds(minMs)];
-      clocks.push(kept ?? { owner, kind, name, code, id, min, max, isPaused });
+      clocks.push(withLongPoll(kept ?? { owner, kind, name, code, id, min, max, isPaused }, wait));
       const source = numberOf(kept === undefined ? start?.from : name);
       const isUnknown = start ? start.isUnknown : isUnknownIfUnblocked;
       sources.push(source || (isUnknown ? fromAny : fromZero));
@@ -92,10 +102,21 @@ export class LocalClocks {
 
   #setOf(clocks: readonly Clock[]): ClockSet {
     const entry = clocks.reduce(
-      (trie, { id, min, max }) => trie.at(id).at(min).at(max),
+      (trie, { id, min, max, hasWaited }) =>
+        trie
+          .at(id)
+          .at(min)
+          .at(hasWaited ? -max : max),
       this.#sets,
     );
     entry.value ??= { clocks, changes: new Trie() };
     return entry.value;
   }
+}
+
+/** Only the clock remembers that a long poll has been blocked, so that this adds no rows. */
+function withLongPoll(clock: Clock, { longPoll, isBlocked }: Wait): Clock {
+  if (longPoll === undefined || clock.isPaused || !(isBlocked || clock.hasWaited)) return clock;
+  const max = toMicroseconds(isBlocked ? longPoll.blockedMs : longPoll.laterMs);
+  return { ...clock, max, hasWaited: true };
 }
