@@ -6,6 +6,7 @@ import { suggestion, UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import { validateSynchronous } from '../model/data/user-functions.ts';
 import type { Alerts } from '../model/machine/process.ts';
+import type { LeftOut } from '../model/system/left-out.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import type { Overtaken } from './connections.ts';
 import { snapshotOf } from './data.ts';
@@ -107,8 +108,8 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   readonly component?: 'cache' | 'database' | 'lease' | 'monitor' | 'queue';
   /** @internal Whether it is a queue that can deliver any message next. */
   readonly isStandardQueue?: boolean;
-  /** @internal Whether it is a queue that was given no `visibilityMs`. */
-  readonly hasDefaultVisibility?: boolean;
+  /** @internal The options of a component that have their defaults, which a run names if the component acts. */
+  readonly leftOut?: LeftOut;
   /** @internal For a database: its unique keys and serial columns. */
   readonly schema?: object;
   /** @internal The operations that get their input as a {@link FromCaller}, as a server knows its connections. */

@@ -3,7 +3,6 @@ import { describeDistribution } from '../model/data/distribution.ts';
 import type { DefaultInEffect } from '../model/system/caveats.ts';
 import { enginesOf } from '../model/system/engine-parameters.ts';
 import type { Simulation } from './events/simulation.ts';
-import { busyDisks } from './metrics/disks.ts';
 import type { Metrics } from './metrics/metrics.ts';
 import { defaultSettings, type RunOptions } from './options.ts';
 import { hasEndlessLoop } from './run-length.ts';
@@ -21,12 +20,12 @@ export function defaultsInEffect(
     given.every((one) => one?.[option] === undefined) ? [{ option, text, ...more }] : [];
   return [
     ...coldStart(simulation),
-    ...busyDisks(metrics).flatMap(([node]) =>
-      unlessGiven(
-        'forceLatency',
-        `The disk of ${node} makes one forced write at a time, in ${describeDistribution(forceLatency)}`,
-      ),
-    ),
+    ...(metrics.writes.forced > 0
+      ? unlessGiven(
+          'forceLatency',
+          `A disk makes one forced write at a time, in ${describeDistribution(forceLatency)}`,
+        )
+      : []),
     ...simulation.meteredDefaults(metrics),
     ...[...simulation.orderedQueues].map((node) => ({
       option: 'queueOrder',

@@ -4,7 +4,7 @@ import { formatDuration, formatMeasured } from '../../model/data/format-duration
 import {
   type Caveats,
   describeCut,
-  describeDefault,
+  describeDefaults,
   describeSplitBrain,
   describeWaitingSteps,
 } from '../../model/system/caveats.ts';
@@ -132,9 +132,9 @@ export function caveatEntries(
 ): readonly Entry[] {
   return [
     ['Warning', splitBrain && describeSplitBrain(splitBrain, subject)],
-    ...defaults
-      .filter(({ option }) => option !== 'queueOrder' || verdict !== 'holds')
-      .map((one, at): Entry => [at === 0 ? 'Defaults' : '', describeDefault(one), 'item']),
+    ...describeDefaults(
+      defaults.filter(({ option }) => option !== 'queueOrder' || verdict !== 'holds'),
+    ).map((text, at): Entry => [at === 0 ? 'Defaults' : '', text, 'item']),
     ['Limits', cut && describeCut(cut, subject)],
     ['Waiting', waitingSteps && `At the end, ${describeWaitingSteps(waitingSteps)}.`],
   ];

@@ -1,6 +1,8 @@
 /** A key-value cache whose entries expire, after Memcached. */
+
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import { type Capacity, service, type Timer } from '../service.ts';
 
 export interface CacheOptions<V> extends Capacity {
@@ -99,6 +101,7 @@ export function cache<V>(options: CacheOptions<V> = {}) {
   return {
     ...server,
     component: 'cache',
+    leftOut: leftOutOf(options, { ttlMs: null, evictAfterMs: null }),
     visibleState: (state: CacheState<V>) => ({ entries: state.entries }),
     assumptions,
     allAssumptions: assumptions().map(({ text }) => text),

@@ -1,5 +1,7 @@
 /** A relational database with unique keys, conditional writes and transactions. */
+
 import { UserError } from '../../model/data/errors.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import type { Policy } from '../../patterns/resilience/policy.ts';
 import { snapshotOf } from '../data.ts';
 import { type Capacity, type Service, service } from '../service.ts';
@@ -98,6 +100,7 @@ export function database<T extends object>(
   return {
     ...server,
     component: 'database',
+    leftOut: leftOutOf(options, { transactionTimeoutMs, isolation: defaultIsolation }),
     schema,
     draftOf: draftOfDatabase,
     recovery: databaseRecovery,

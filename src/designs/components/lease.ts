@@ -1,6 +1,8 @@
 /** Leases with fencing tokens (Gray and Cheriton 1989; the sequencers of Chubby, Burrows 2006). */
+
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import { reject } from '../errors.ts';
 import { type Capacity, service } from '../service.ts';
 import { block } from '../store.ts';
@@ -27,7 +29,8 @@ interface Held {
  * `{ lock }`, keeps each token in a `const`, and only passes it to `lock.renew` and `lock.release`. That cannot refute a
  * liveness property.
  */
-export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
+export function lease(options: LeaseOptions = {}) {
+  const { ttlMs = 500, ...capacity } = options;
   if (!(Number.isFinite(ttlMs) && ttlMs > 0))
     throw new UserError(
       `lease: ttlMs is ${formatValue(ttlMs)}; it must be a number above 0`,
@@ -61,6 +64,7 @@ export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
   return {
     ...server,
     component: 'lease',
+    leftOut: leftOutOf(options, { ttlMs }),
     visibleState: (state: { held: Held[] }) => ({
       ...state,
       held: state.held.map(({ resource, token }) => ({ resource, token })),

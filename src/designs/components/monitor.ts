@@ -1,7 +1,9 @@
 /** A monitor: a service whose state says which alerts fire. A run evaluates their rules, and a check does not. */
+
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { formatValue, validateOptions } from '../../model/data/fields.ts';
 import type { AlertChange } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import { type AlertDefinition, inlineRules } from '../../monitoring/rules/inline-rules.ts';
 import type { RuleGroup } from '../../monitoring/rules/rule-file.ts';
 import { runMonitor } from '../../monitoring/run-monitor.ts';
@@ -62,6 +64,7 @@ export function monitor<TName extends string = string>(options: MonitorOptions<T
   return {
     ...server,
     component: 'monitor',
+    leftOut: leftOutOf(options, { everyMs }),
     allAssumptions: [assumption],
     alerts: { changes, watch },
   } as typeof server;

@@ -1,18 +1,18 @@
 /** Watches a run of a design for the defaults that shape its figures. */
 
 import { describeDistribution } from '../../model/data/distribution.ts';
-import { formatDuration } from '../../model/data/format-duration.ts';
 import { keyOfInstance } from '../../model/data/instance-names.ts';
-import { nodeOfAddress } from '../../model/machine/effects.ts';
-import type { Envelope } from '../../model/node/node.ts';
+import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
-import type { DefaultInEffect } from '../../model/system/caveats.ts';
+import { type DefaultInEffect, defaultsOf } from '../../model/system/caveats.ts';
 import type { MeasuredRun } from '../../model/system/meter.ts';
-import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
+import type { Failed } from '../../patterns/services/messages.ts';
 import { isTimeoutName } from '../components/database-connections.ts';
-import { defaultVisibilityMs } from '../components/queue.ts';
 import { type Design, defaultResendAfter, type Parts } from '../design.ts';
-import { defaultTimeout, isDefaultTimeout } from './default-timeout.ts';
+import { ActingPolicies } from './acting-policies.ts';
+import { defaultTimeoutMs, isDefaultTimeout } from './default-timeout.ts';
+import { isDatabase } from './outcomes.ts';
 
 /** The timers of the client and of the orchestrators whose delay is `resendAfter`. */
 const resendTimer = /\.(again|resend)\./;
@@ -25,46 +25,51 @@ export class LoadDefaults {
   readonly resends = new Map<string, number>();
   readonly #design: Design;
   readonly #parts: Parts;
-  /** The nodes that have lost their disk, and the services on which a delivery or a transaction has timed out. */
+  readonly #policies: ActingPolicies;
+  /** The nodes that have lost their disk. */
   readonly #wiped = new Set<string>();
-  readonly #expired = new Set<string>();
+  /** The services that have changed by themselves: something has expired there, or an alert has changed. */
+  readonly #acted = new Set<string>();
   #timeouts = 0;
   #hasCaughtUp = false;
-  /** The timer that has fired in the current step. */
-  #fired: 'resend' | 'timeout' | undefined;
+  /** Whether the timer of a resend has fired in the current step. */
+  #isResending = false;
 
   constructor(design: Design, parts: Parts) {
     this.#design = design;
     this.#parts = parts;
+    this.#policies = new ActingPolicies(parts);
   }
 
   decided(decision: Decision): void {
-    this.#fired = undefined;
+    this.#isResending = decision.type === 'fire' && resendTimer.test(decision.timer);
     if (decision.type === 'loseDisk') this.#wiped.add(decision.node);
     if (decision.type === 'choose' && decision.event.type === 'CATCH_UP') this.#hasCaughtUp = true;
+    if (decision.type === 'invoke') this.#acted.add(nodeOfAddress(decision.process));
     if (decision.type !== 'fire') return;
-    const address = decision.process.split('/');
-    const [node = '', family, name = ''] = address;
-    if (resendTimer.test(decision.timer)) this.#fired = 'resend';
-    else if (isDefaultTimeout(this.#parts, decision.process)) {
-      this.#fired = 'timeout';
-      this.#timeouts++;
-    } else if (
+    const [node = '', family, name = ''] = decision.process.split('/');
+    // The other timers of a database only probe its sessions.
+    if (
       family === 'timer' &&
-      (this.#parts.services[node]?.component === 'queue' || isTimeoutName(keyOfInstance(name)))
+      (!isDatabase(this.#parts, node) || isTimeoutName(keyOfInstance(name)))
     )
-      this.#expired.add(node);
+      this.#acted.add(node);
+  }
+
+  effect(effect: Executed): void {
+    this.#policies.read(effect);
+    if (effect.type !== 'local' || (effect.message as Failed).error !== 'timeout') return;
+    if (isDefaultTimeout(this.#parts, effect.from)) this.#timeouts++;
   }
 
   sent({ to, message: { type } }: Envelope): void {
-    if (this.#fired !== 'resend' || (type !== 'call' && type !== 'start')) return;
+    if (!this.#isResending || (type !== 'call' && type !== 'start')) return;
     this.resends.set(nodeOfAddress(to), (this.resends.get(nodeOfAddress(to)) ?? 0) + 1);
   }
 
-  /** The timeout of this step has only ended a worker's wait for work, which changes no figure. */
-  endedIdleWait(): void {
-    if (this.#fired === 'timeout') this.#timeouts--;
-    this.#fired = undefined;
+  /** The timeout at this address has only ended a worker's wait for work, which changes no figure. */
+  endedIdleWait(from: Address): void {
+    if (isDefaultTimeout(this.#parts, from)) this.#timeouts--;
   }
 
   *inEffect(run: MeasuredRun): Generator<DefaultInEffect> {
@@ -77,13 +82,14 @@ export class LoadDefaults {
     if (this.#timeouts > 0)
       yield {
         option: 'timeout',
-        text: `A call without a timeout policy fails after ${describeDistribution((defaultTimeout.options as TimeoutOptions).after)}, and leaves the queue of its service`,
+        text: `A call without a timeout policy fails after ${defaultTimeoutMs} ms, and leaves the queue of its service`,
       };
     if (this.#hasCaughtUp)
       yield {
         option: 'executions',
         text: 'The executions of workflows that the load has not requested start after a minute',
       };
+    yield* this.#policies.defaults();
     yield* this.#ofComponents(run);
     const { services, hosts } = this.#parts;
     for (const [name, { load, backlog }] of Object.entries(run.services ?? {})) {
@@ -100,17 +106,8 @@ export class LoadDefaults {
 
   *#ofComponents({ nodes }: MeasuredRun): Generator<DefaultInEffect> {
     for (const [name, service] of Object.entries(this.#parts.services)) {
-      const { component, state, hasDefaultVisibility, defaultTransactionTimeoutMs } = service;
-      if (hasDefaultVisibility && this.#expired.has(name))
-        yield {
-          option: 'visibilityMs',
-          text: `The queue ${name} delivers a message again unless it is acknowledged within ${defaultVisibilityMs} ms`,
-        };
-      if (defaultTransactionTimeoutMs !== undefined && this.#expired.has(name))
-        yield {
-          option: 'transactionTimeoutMs',
-          text: `A transaction of ${name} times out after ${formatDuration(defaultTransactionTimeoutMs)}`,
-        };
+      const { component, state, leftOut } = service;
+      if (this.#acted.has(name)) yield* defaultsOf(`The ${component} ${name}`, leftOut);
       if (component !== 'cache' || !nodes[name]?.restarts) continue;
       if (!this.#wiped.has(name))
         yield { option: 'loseDisk', text: `The cache ${name} has kept its entries in a crash` };

@@ -123,6 +123,7 @@ export class DesignMeter implements Meter {
 
   effect(effect: Executed, atUs: number): Executed {
     this.#nowUs = atUs;
+    this.#defaults.effect(effect);
     const timedOut = this.#abandoned.timedOutBy(effect);
     if (timedOut !== undefined)
       for (const attempt of this.#open.get(timedOut) ?? [])
@@ -254,7 +255,7 @@ export class DesignMeter implements Meter {
     const { from } = attempt;
     if (from.includes(`/${policyStepFamily}/`))
       this.#expired.set(from, [...(this.#expired.get(from) ?? []), attempt]);
-    if (attempt.isIdle) this.#defaults.endedIdleWait();
+    if (attempt.isIdle) this.#defaults.endedIdleWait(from);
     this.#end(attempt, attempt.isIdle ? 'cancelled' : 'failed', 'timeout');
   }
 

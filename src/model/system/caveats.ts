@@ -1,6 +1,7 @@
 /** What limits the results of runs: a horizon that cuts their scenario, steps that never happen, and defaults. */
 import { formatDuration } from '../data/format-duration.ts';
 import { joinWithAnd } from '../data/join-with-and.ts';
+import type { LeftOut } from './left-out.ts';
 
 /** A run has ended before its scenario did. */
 export interface Cut {
@@ -17,6 +18,8 @@ export interface DefaultInEffect {
   readonly option: string;
   /** It has no measured number, so that the runs of a scenario share it. */
   readonly text: string;
+  /** For an option of a policy or a component: that one in words, and the value. */
+  readonly of?: { readonly owner: string; readonly value: string };
   /** The run has given up messages in a queue, which may still age or become dead letters. */
   readonly leavesBacklog?: true;
 }
@@ -83,8 +86,21 @@ export const describeCut = ({ atMs, before }: Cut, subject = 'The run', option =
 export const describeSplitBrain = (nodes: readonly string[], subject = 'The run'): string =>
   `${subject} had a split brain: ${nodes.join(' and ')} decided differently, so the events of one log can be lost.`;
 
-export const describeDefault = ({ option, text }: DefaultInEffect): string =>
-  `${text} (${option}).`;
+/** A sentence for each default, and one for all those of a policy or a component. */
+export function describeDefaults(defaults: readonly DefaultInEffect[]): readonly string[] {
+  return [...Map.groupBy(defaults, (one) => one.of?.owner ?? one)].map(([key, alike]) =>
+    typeof key === 'string'
+      ? `${key} has ${alike.map(({ option, of }) => `${option}: ${of?.value}`).join('; ')}.`
+      : `${key.text} (${key.option}).`,
+  );
+}
+
+export const defaultsOf = (owner: string, leftOut: LeftOut = {}): readonly DefaultInEffect[] =>
+  Object.entries(leftOut).map(([option, value]) => ({
+    option,
+    text: `${owner} has ${option}: ${value}`,
+    of: { owner, value },
+  }));
 
 /** For the line of a `holds`, since such runs can miss an ordering bug. */
 export const queueOrderClause = ({ defaults = [] }: Caveats): string =>

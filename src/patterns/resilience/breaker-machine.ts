@@ -40,7 +40,7 @@ export interface BreakerOptions {
   /** The number of half-open probe calls that may fail while still allowing the breaker to close. Default 0. */
   readonly mayFail?: number;
   /**
-   * The timeout of a half-open probe call, after which the breaker opens again. Default 10 s. Null: no timeout, as in
+   * The timeout of a half-open probe call, after which the breaker opens again. Default null: no timeout, as in
    * other libraries.
    */
   readonly probe?: Distribution | null;

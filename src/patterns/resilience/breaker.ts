@@ -2,6 +2,7 @@
 
 import { constant } from '../../model/data/distribution.ts';
 import { defineProcess, type Process } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import type { BreakerOptions, ResolvedBreakerOptions } from './breaker-machine.ts';
 import { breakerMachine } from './breaker-machine.ts';
 import { isCalleeFailure, type Policy } from './policy.ts';
@@ -28,7 +29,7 @@ function resolveOptions(options: BreakerOptions): ResolvedBreakerOptions {
     mayFail: 0,
     tagged: true,
     open: constant(5000),
-    probe: constant(10_000),
+    probe: null,
     on: isCalleeFailure,
     ...options,
     window: resolveWindow(options.window ?? { kind: 'consecutive', failures: 5 }),
@@ -58,6 +59,7 @@ export function circuitBreaker(options: BreakerOptions = {}): Policy {
   return {
     kind: 'circuit-breaker',
     options: resolved,
+    leftOut: leftOutOf(options, resolved, { on: 'the failures of the callee' }),
     parts(layer) {
       const { open, probe, window } = resolved;
       const process = defineProcess({

@@ -2,11 +2,13 @@
  * Bulkhead: limits the number of concurrent calls. Further calls wait in a FIFO queue, or are rejected if it is full. A
  * released permit goes to the first waiting call in the same step.
  */
+
 import { emit, enqueueActions, setup } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { type Effect, type Received, send, start, stop } from '../../model/machine/effects.ts';
 import { defineProcess } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import type { Call, Cancel, Failed, Reply, ServiceMessage } from '../services/messages.ts';
 import {
   assignSlot,
@@ -200,6 +202,7 @@ export function bulkhead(given: BulkheadOptions = {}): Policy {
   return {
     kind: 'bulkhead',
     options: resolved,
+    leftOut: leftOutOf(options, resolved),
     parts: (layer) => ({
       process: defineProcess({ machine: bulkheadMachine(resolved, layer) }),
       families: timerFamily(layer, 'wait', queueTimeout),

@@ -30,7 +30,8 @@ export function describePolicies(policies: readonly Policy[]): string {
   return policies.reduceRight((inner, { kind }) => `${kind}(${inner})`, 'service');
 }
 
-function namesOf(policies: readonly Policy[]): readonly string[] {
+/** The name of each policy's process. */
+export function processNamesOf(policies: readonly Policy[]): readonly string[] {
   return policies.map(({ kind }, index) => {
     const earlierCount = policies.slice(0, index).filter((policy) => policy.kind === kind).length;
     return earlierCount === 0 ? kind : `${kind}${earlierCount + 1}`;
@@ -76,7 +77,7 @@ export function stackPolicies(
         `policy ${index + 1} is ${JSON.stringify(policy)}; write a policy, such as retry({ attempts: 3 })`,
         'invalid-system',
       );
-  const names = namesOf(policies).map((name) => prefix + name);
+  const names = processNamesOf(policies).map((name) => prefix + name);
   const direct = <M extends Call | Cancel | Probe>(message: M): Send<M> =>
     send(addressOf(message), message);
   /** Sends a message to the policy at this depth or, below the innermost policy, to the service. */

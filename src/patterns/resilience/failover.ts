@@ -2,6 +2,7 @@
 
 import { constant } from '../../model/data/distribution.ts';
 import { defineFamily, defineProcess, type Process } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import { failoverMachine } from './failover-machine.ts';
 import { timerFamily } from './held-calls.ts';
 import type { FailoverOptions, ResolvedFailoverOptions } from './placements.ts';
@@ -88,6 +89,10 @@ export function failover(options: FailoverOptions): Policy {
   return {
     kind: 'failover',
     options: resolved,
+    leftOut: leftOutOf(options, resolved, {
+      on: 'the failures of the callee',
+      eject: '30 s more each time, up to 300 s',
+    }),
     parts(layer) {
       const { targets, eject, forgive, probes, window } = resolved;
       // Look up each target now, so that an unknown service throws before any call is made.

@@ -4,6 +4,7 @@ import { constant } from '../../model/data/distribution.ts';
 import { canonical } from '../../model/data/plain-data.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { defineProcess } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import type {
   FallbackOptions,
   Given,
@@ -79,6 +80,11 @@ export function fallback(given: FallbackOptions): Policy {
   return {
     kind: 'fallback',
     options: resolved,
+    leftOut: leftOutOf(options, resolved, {
+      on: 'any error',
+      'value.by': 'the operation and its input',
+      'value.input': 'that of the call',
+    }),
     parts(layer) {
       const { value: replacement } = resolved;
       // Look up the fallback service now, so that an unknown service throws before any call is made.

@@ -3,6 +3,7 @@
 import { constant } from '../../model/data/distribution.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { defineFamily, defineProcess, type Process } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import { validateBudget } from './budget.ts';
 import type { HedgeOptions, ResolvedHedgeOptions } from './hedge-machine.ts';
 import { hedgeMachine } from './hedge-machine.ts';
@@ -12,8 +13,7 @@ import { resolvePercentile } from './response-times.ts';
 import { variableTimerMachine } from './timers.ts';
 import { optionValidators } from './validation.ts';
 
-function resolveOptions(given: HedgeOptions): ResolvedHedgeOptions {
-  const options = withCurrentNames(given, { tells: 'cancelLosers' });
+function resolveOptions(options: HedgeOptions): ResolvedHedgeOptions {
   const check = optionValidators('hedge');
   check.names(options, ['after', 'copies', 'replicas', 'calls', 'on', 'cancelLosers', 'budget']);
   const resolved = {
@@ -54,11 +54,13 @@ function resolveOptions(given: HedgeOptions): ResolvedHedgeOptions {
  *
  * A degraded reply counts as a reply: put a fallback outside. A breaker inside does not count cancelled copies.
  */
-export function hedge(options: HedgeOptions): Policy {
+export function hedge(given: HedgeOptions): Policy {
+  const options = withCurrentNames(given, { tells: 'cancelLosers' });
   const resolved = resolveOptions(options);
   return {
     kind: 'hedge',
     options: resolved,
+    leftOut: leftOutOf(options, resolved, { on: 'any error' }),
     parts(layer) {
       const { after, replicas } = resolved;
       // Look up each replica now, so that an unknown service throws before any call is made.

@@ -2,8 +2,10 @@
  * A policy is a process on the caller's node, between caller and callee. It receives each `call` from the layer above,
  * and responds with exactly one `reply` or `failed`. The layer below is another policy, or a service on another node.
  */
+
 import type { Received, Send } from '../../model/machine/effects.ts';
 import type { Family, Process } from '../../model/machine/process.ts';
+import type { LeftOut } from '../../model/system/left-out.ts';
 import {
   attemptOf,
   type Call,
@@ -56,6 +58,8 @@ export interface Policy {
   readonly kind: string;
   /** All options, with defaults. */
   readonly options: object;
+  /** @internal Those that have their defaults, which a run names if the policy acts. */
+  readonly leftOut?: LeftOut;
   /** Builds the policy's process and the process families that it starts. */
   parts(layer: Place): Parts;
 }

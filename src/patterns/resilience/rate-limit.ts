@@ -3,6 +3,7 @@
 import { describeDistribution } from '../../model/data/distribution.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { defineProcess, type Process } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import { timerFamily } from './held-calls.ts';
 import type { Policy } from './policy.ts';
 import type { RateLimitOptions, ResolvedRateLimitOptions } from './rate-limit-machine.ts';
@@ -37,6 +38,7 @@ export function rateLimit(given: RateLimitOptions): Policy {
   return {
     kind: 'rate-limit',
     options: resolved,
+    leftOut: leftOutOf(options, resolved),
     parts: (layer) => ({
       process: defineProcess({
         machine: rateLimitMachine(resolved, layer),

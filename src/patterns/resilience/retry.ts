@@ -2,6 +2,7 @@
 
 import { constant } from '../../model/data/distribution.ts';
 import { defineFamily, defineProcess } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import { delayAt, delayDistribution, resolveBackoff, usesChoice } from './backoff.ts';
 import { validateBudget } from './budget.ts';
 import { timerFamily } from './held-calls.ts';
@@ -44,6 +45,7 @@ export function retry(options: RetryOptions = {}): Policy {
   return {
     kind: 'retry',
     options: resolved,
+    leftOut: leftOutOf(options, resolved, { on: 'any error' }),
     parts(layer) {
       const { backoff, levels, totalTime } = resolved;
       const isChoice = usesChoice(backoff);

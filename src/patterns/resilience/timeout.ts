@@ -5,11 +5,13 @@
  * A service that reports a call as `blocked` makes it a long poll. The policy then cooperates first, and abandons the call
  * only if the limit passes once more. Only the default timeout of a design gets such reports.
  */
+
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';
 import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { type Effect, type Received, send, start, stop } from '../../model/machine/effects.ts';
 import { defineProcess } from '../../model/machine/process.ts';
+import { leftOutOf } from '../../model/system/left-out.ts';
 import type { Blocked, Cancel, Failed, Reply, ServiceMessage } from '../services/messages.ts';
 import {
   assignSlot,
@@ -188,6 +190,7 @@ export function timeout(given: TimeoutOptions): Policy {
   return {
     kind: 'timeout',
     options: resolved,
+    leftOut: leftOutOf(options, resolved),
     parts: (layer) => ({
       process: defineProcess({ machine: timeoutMachine(resolved, layer) }),
       families: timerFamily(layer, 'limit', resolved.after),

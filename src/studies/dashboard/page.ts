@@ -1,7 +1,7 @@
 /** The dashboard of a run as one HTML file. Its size depends on the number of services, not on that of requests. */
 
 import { formatDuration } from '../../model/data/format-duration.ts';
-import { describeCut, describeDefault, describeSplitBrain } from '../../model/system/caveats.ts';
+import { describeCut, describeDefaults, describeSplitBrain } from '../../model/system/caveats.ts';
 import { formatCount } from '../../reports/page/cells.ts';
 import {
   type Block,
@@ -64,7 +64,7 @@ export async function dashboardPage(
       ...run.inertFaults.map(inertSentence),
       ...findings(run, dashboard),
       ...alertFindings(run, dashboard),
-      ...(run.defaults ? [`Defaults: ${run.defaults.map(describeDefault).join(' ')}`] : []),
+      ...(run.defaults ? [`Defaults: ${describeDefaults(run.defaults).join(' ')}`] : []),
     ]),
   ];
   if (rows.length > 1 || (rows.length === 0 && tracks.length > 0)) {

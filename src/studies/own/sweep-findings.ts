@@ -2,7 +2,7 @@
 
 import {
   describeCut,
-  describeDefault,
+  describeDefaults,
   describeSplitBrain,
   mergeCaveats,
 } from '../../model/system/caveats.ts';
@@ -70,7 +70,7 @@ function caveats(result: SweepResult): readonly SweepFinding[] {
     const text = describeSplitBrain(splitBrain, `With ${namesOf(result, affected)}, a run`);
     findings.push({ label: 'Warning', tone: 'unknown', text });
   }
-  if (defaults) findings.push({ label: 'Defaults', text: defaults.map(describeDefault).join(' ') });
+  for (const text of describeDefaults(defaults ?? [])) findings.push({ label: 'Defaults', text });
   return findings;
 }
 
