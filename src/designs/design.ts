@@ -5,9 +5,9 @@ import { formatValue } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
 import { canonical, isEqualData } from '../model/data/plain-data.ts';
 import { guardNamedImports } from '../model/machine/purity.ts';
-import type { Scenario } from '../model/situation/scenario.ts';
 import { isEngineParameter } from '../model/system/engine-parameters.ts';
 import type { Property } from '../model/system/property.ts';
+import type { Scenarios } from '../model/system/scenarios.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import type { FuzzSpace } from '../model/system/system.ts';
 import { freeNodeId } from '../patterns/orchestrators/added-nodes.ts';
@@ -100,8 +100,11 @@ export interface DesignOptions<
      */
     readonly timeoutMs?: number;
   };
-  /** Named settings of a run, such as its faults and its load. The first is the default of `run`, swarms and `fuzz`. */
-  readonly scenarios?: Readonly<Record<string, Scenario>>;
+  /**
+   * Named settings of a run, such as its faults and its load, or a function from the parameters to them. The first is the
+   * default of `run`, swarms and `fuzz`.
+   */
+  readonly scenarios?: Scenarios<NoInfer<P>>;
   /** Parameter sweeps by name, which `compare` runs. */
   readonly sweeps?: Readonly<Record<string, Sweep>>;
   /** What `fuzz` may vary, and the parameters whose smallest values must not be tried. */

@@ -118,7 +118,10 @@ function anchorOf(session: ExplorerSession): Anchor {
   const { seed } = settings;
   const cached = anchors.get(currentVisit(session));
   if (cached?.seed === seed) return cached;
-  const definition = scenario === undefined ? undefined : scenarioOf(system, scenario)?.scenario;
+  const definition =
+    scenario === undefined
+      ? undefined
+      : scenarioOf(system, scenario, instance.parameters)?.scenario;
   const simulation =
     position === 0 && startIndex === 0
       ? new InteractiveSimulation({
@@ -138,11 +141,13 @@ function anchorOf(session: ExplorerSession): Anchor {
 }
 
 function runSettings(
-  { system, scenario, settings }: ExplorerSession,
+  { system, scenario, settings, instance }: ExplorerSession,
   { operations, workload }: WorkloadOptions,
   faults: RunSettings['faults'] = [],
 ): RunSettings {
-  const delays = settingsOf(scenarioOf(system, scenario)?.scenario, { seed: settings.seed });
+  const delays = settingsOf(scenarioOf(system, scenario, instance.parameters)?.scenario, {
+    seed: settings.seed,
+  });
   return { ...delays, operations, workload, faults };
 }
 
@@ -176,7 +181,8 @@ export function reproduceLoadedRun(session: ExplorerSession): void {
   reproducedRuns.add(loaded);
   const { seed, origin, faults, parameters, copies } = loaded.file.header;
   if (seed === undefined || copies !== undefined || loaded.path.length < 2) return;
-  const definition = scenario === undefined ? undefined : scenarioOf(system, scenario)?.scenario;
+  const definition =
+    scenario === undefined ? undefined : scenarioOf(system, scenario, parameters)?.scenario;
   // The operations in a file saved by the explorer include the user's manual requests, so re-simulate with the
   // scenario's workload instead.
   const requests = origin === 'explorer' ? (definition ?? {}) : session.requests;

@@ -123,13 +123,17 @@ export interface SessionOptions {
  */
 export function openSession(system: AnySystem, options: SessionOptions = {}): ExplorerSession {
   const namedScenario =
-    options.scenario === undefined ? undefined : scenarioOf(system, options.scenario);
+    options.scenario === undefined
+      ? undefined
+      : scenarioOf(system, options.scenario, options.parameters);
   const { parameters, operations, workload } = namedScenario?.scenario ?? {};
   const mergedParameters = { ...parameters, ...options.parameters };
   const requests = { operations, workload };
   const session = createSession(system, options, mergedParameters, requests, undefined);
   if (enginesOf(session.instance.nodes).length === 0) return session;
-  const settings = settingsOf(scenarioOf(system, options.scenario)?.scenario, { seed: 1 });
+  const settings = settingsOf(scenarioOf(system, options.scenario, options.parameters)?.scenario, {
+    seed: 1,
+  });
   const fitted = fittedParameters(session.instance, { ...settings, ...requests });
   return fitted ? createSession(system, options, fitted, requests, undefined) : session;
 }

@@ -66,7 +66,7 @@ export function allOperations(
   drawn: GeneratedRun,
   random: Random,
 ): Workload {
-  const { scenario } = scenarioOf(instance.system, drawn.scenario) ?? {};
+  const { scenario } = scenarioOf(instance.system, drawn.scenario, instance.parameters) ?? {};
   if (given === undefined && (scenario?.operations ?? scenario?.workload) !== undefined)
     return drawn.operations ?? [];
   return [...declaredOperations(withWorkload(instance, { operations: given }))].flatMap(

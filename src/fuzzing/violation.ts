@@ -108,7 +108,8 @@ export function counterexampleOfRun(
           stuckStateOf(done) && isSpurious,
         )
       : allDecisions;
-  const queueOrder = smallest.queueOrder ?? scenarioOf(system, done.scenario)?.scenario.queueOrder;
+  const queueOrder =
+    smallest.queueOrder ?? scenarioOf(system, done.scenario, done.parameters)?.scenario.queueOrder;
   return {
     property,
     ...(error === undefined ? {} : { error }),

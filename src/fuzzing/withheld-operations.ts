@@ -32,7 +32,7 @@ export function spuriousTest(
 /** Looks for operations of the caller that would free a stuck run. */
 export function freeingOf(system: AnySystem, options: OperationOptions, stuck: LastState): Freeing {
   const { parameters } = stuck.instance;
-  const { scenario } = scenarioOf(system, options.scenario) ?? {};
+  const { scenario } = scenarioOf(system, options.scenario, parameters) ?? {};
   // Loops with retries are kept in some runs even beside given operations.
   const load: WorkloadOptions = hasDemand(stuck.instance)
     ? { workload: options.workload ?? scenario?.workload }

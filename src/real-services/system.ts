@@ -4,9 +4,9 @@ import { constant, uniform } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
-import type { Scenario } from '../model/situation/scenario.ts';
 import { describeMergedDatabases } from '../model/system/activity.ts';
 import { withErrorContext } from '../model/system/predicate-errors.ts';
+import { changedScenario, listedScenarios, type Scenarios } from '../model/system/scenarios.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
@@ -96,7 +96,7 @@ export interface RealServicesOptions<P extends ParameterSpecs, N extends Declara
   /** The longest timer of a program that generated faults and recorded runs outlast. Default 120,000. */
   readonly timersUpToMs?: number;
   /** Default: one data centre, with a latency of 0.5 to 4 ms. */
-  readonly scenarios?: Readonly<Record<string, Scenario>>;
+  readonly scenarios?: Scenarios<NoInfer<P>>;
   /** Parameter sweeps by name, which `compare` runs. */
   readonly sweeps?: Readonly<Record<string, Sweep>>;
 }
@@ -256,9 +256,15 @@ export function defineRealServices<
     settled: (view) => isIdle(view) && atEnd.every((condition) => predicateOf(condition)(view)),
     boundary: (view) => clientsOf(view).every(view.isUp),
     scenarios: Object.fromEntries(
-      Object.entries(scenarios ?? { 'data-centre': { description: 'One data centre.' } }).map(
-        ([name, scenario]) => [name, { ...dataCentre, ...scenario }],
-      ),
+      Object.entries(
+        listedScenarios(
+          scenarios ?? { 'data-centre': { description: 'One data centre.' } },
+          options,
+        ),
+      ).map(([name, scenario]) => [
+        name,
+        changedScenario(scenario, (one) => ({ ...dataCentre, ...one })),
+      ]),
     ),
     // Node's timers follow a monotonic clock, which the simulator's jumps would move too.
     fuzz: { excludedFaults: ['clock-jump', 'clock-strobe'] },

@@ -1,4 +1,5 @@
 /** Resolves the settings of a run: the caller's options override the scenario, which overrides the defaults. */
+
 import { type Distribution, validateDistribution } from '../model/data/distribution.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue, validateOptionalList } from '../model/data/fields.ts';
@@ -8,6 +9,7 @@ import type { Loops } from '../model/situation/loops.ts';
 import type { Scenario, Workload } from '../model/situation/scenario.ts';
 import { addedParameters, type WorkloadOptions } from '../model/situation/workload.ts';
 import { type Instance, instantiate } from '../model/system/instance.ts';
+import { scenarioFor } from '../model/system/scenarios.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { defaultSettings, type RunOptions } from './options.ts';
 
@@ -36,11 +38,12 @@ export interface NamedScenario {
 
 /**
  * Looks up a scenario by name, and throws a {@link UserError} if it is unknown. Without a name, returns the system's
- * first scenario, or undefined if it has none.
+ * first scenario, or undefined if it has none. One that reads parameters is computed for those of the run.
  */
 export function scenarioOf(
   system: AnySystem,
   requested: string | undefined,
+  parameters?: object,
 ): NamedScenario | undefined {
   const scenarios: Readonly<Record<string, Scenario>> = system.scenarios ?? {};
   const name = requested ?? Object.keys(scenarios)[0];
@@ -51,7 +54,7 @@ export function scenarioOf(
       `"${system.name}" has no scenario "${name}"${suggestion(name, Object.keys(scenarios))}`,
       'unknown-scenario',
     );
-  return { name, scenario };
+  return { name, scenario: scenarioFor(system, scenario, parameters) };
 }
 
 /** The selected scenario, and the system instantiated with its parameters and the caller's overrides. */
@@ -72,7 +75,7 @@ export function situationOf(
     readonly parameters?: object;
   },
 ): Situation {
-  const named = scenarioOf(system, options.scenario);
+  const named = scenarioOf(system, options.scenario, options.parameters);
   const parameters = { ...named?.scenario.parameters, ...options.parameters };
   const instance = instantiate(system, parameters);
   const added = addedParameters(instance, workloadOf(named?.scenario, options));

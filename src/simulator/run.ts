@@ -130,7 +130,7 @@ export function simulate(
     );
   }
   const seed = validateSeed(options.seed);
-  const selected = scenarioOf(system, options.scenario);
+  const selected = scenarioOf(system, options.scenario, options.parameters);
   const scenario = selected?.scenario;
   const { isAsDeclared = false, digestVersion } = mode;
   const requested = settingsOf(

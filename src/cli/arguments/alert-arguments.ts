@@ -13,6 +13,7 @@ import {
 import { readText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
 import { suggestion } from '../../model/data/errors.ts';
+import { scenarioFor } from '../../model/system/scenarios.ts';
 import { parseDurationMs, type RuleGroup } from '../../monitoring/index.ts';
 import { readMetricsPage } from '../../monitoring/mapping/metrics-page.ts';
 import { parseMetricOverride, parseStatusOverride } from '../../monitoring/mapping/overrides.ts';
@@ -214,7 +215,11 @@ async function customIncident(flags: AlertArguments, name: string, io: Io): Prom
       `${system.name} has no scenario "${name}"${suggestion(name, Object.keys(system.scenarios ?? {}))}`,
       'unknown-scenario',
     );
-  return scenarioIncident(name, { system, scenario, parameters });
+  return scenarioIncident(name, {
+    system,
+    scenario: scenarioFor(system, scenario, parameters),
+    parameters,
+  });
 }
 
 /**

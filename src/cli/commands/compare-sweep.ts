@@ -155,13 +155,20 @@ function contextOf(
     ...(flags.workload === undefined ? [] : [`, with the workload ${flags.workload}`]),
     ...(flags.faults === undefined ? [] : [`, with the faults ${flags.faults}`]),
   ];
-  // The description of a scenario is about its own faults and load.
-  const described =
-    (flags.faults ?? flags.workload) === undefined ? scenarioOf(system, scenario) : undefined;
+  const scenarios = plan.settings.map((setting) => scenarioOf(system, scenario, setting)?.scenario);
+  // The description of a scenario is about its own faults and load, and may name those of one setting.
+  const [described = '', other] = new Set(scenarios.map((one) => one?.description ?? ''));
+  const isDescribed = (flags.faults ?? flags.workload ?? other) === undefined;
+  const limits = [...new Set(scenarios.map((one) => settingsOf(one, options).answerWithinMs))];
+  if (limits.length > 1)
+    throw new UserError(
+      `answerWithinMs of the scenario "${scenario}" is ${limits[0]} in one setting and ${limits[1]} in another, so their availabilities cannot be compared; give it one value`,
+      'invalid-usage',
+    );
   return {
     system: typed,
-    description: `${situation.join('')}. ${described?.scenario.description ?? ''}`.trim(),
-    answerWithinMs: settingsOf(scenarioOf(system, scenario)?.scenario, options).answerWithinMs,
+    description: `${situation.join('')}. ${isDescribed ? described : ''}`.trim(),
+    answerWithinMs: limits[0] as number,
     hasProperties: system.properties.some(({ kind }) => kind !== 'reachable'),
     // The threads and the parts do not change the result, so the command omits them.
     command: commandOf([

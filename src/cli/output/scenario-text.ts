@@ -1,20 +1,24 @@
 /** The scenario in the heading of a result. Its name alone would misdescribe a run with further faults. */
+
 import type { AnySystem, Schedule } from '../../index.ts';
+import { scenarioFor } from '../../model/system/scenarios.ts';
 
 interface Setup {
   readonly scenario?: string | undefined;
   /** The faults of the scenario, and the added ones. */
   readonly faults?: Schedule | undefined;
   readonly preset?: string | undefined;
+  readonly parameters?: object | undefined;
 }
 
 /** Stored results are printed without their system, so it is unknown which faults are the scenario's own. */
 export function scenarioNote(
-  { scenario, faults = [], preset = 'none' }: Setup,
+  { scenario, faults = [], preset = 'none', parameters }: Setup,
   system?: AnySystem,
 ): string {
   if (scenario === undefined) return '';
-  const own = system?.scenarios?.[scenario]?.faults ?? [];
+  const declared = system?.scenarios?.[scenario];
+  const own = (declared && scenarioFor(system, declared, parameters).faults) ?? [];
   if (preset === 'none' && faults.length <= own.length) return `, scenario ${scenario}`;
   return system === undefined && preset === 'none'
     ? `, with faults, based on scenario ${scenario}`

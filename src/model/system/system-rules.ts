@@ -155,6 +155,24 @@ function validateName(options: unknown, caller: string, example: string): void {
     );
 }
 
+function validateNamed(
+  kind: string,
+  partsByName: unknown,
+  fields: Readonly<Record<string, true>>,
+  label: string,
+): void {
+  if (Array.isArray(partsByName))
+    throw new UserError(
+      `the ${kind}s of ${label} are a list; write them by name: ${kind}s: { NAME: { ... } }`,
+      'invalid-system',
+    );
+  for (const [name, part] of Object.entries(partsByName ?? {}))
+    rejectUnknownFields(part, fields, `${kind} "${name}" of ${label}`);
+}
+
+export const validateScenarios = (scenarios: unknown, label: string): void =>
+  validateNamed('scenario', scenarios, knownFields.scenario, label);
+
 /** Validates the fields that systems and variants share. */
 function validateParts(definition: UnvalidatedOptions, label: string): void {
   for (const key of ['starts', 'symmetry', 'constraint', 'boundary', 'settled', 'primaries'])
@@ -212,17 +230,10 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
     ['rule', definition.rules, knownFields.rule],
     ['span', definition.spans, knownFields.span],
     ['ratio', definition.ratios, knownFields.ratio],
-    ['scenario', definition.scenarios, knownFields.scenario],
   ] as const;
-  for (const [kind, partsByName, fields] of namedParts) {
-    if (Array.isArray(partsByName))
-      throw new UserError(
-        `the ${kind}s of ${label} are a list; write them by name: ${kind}s: { NAME: { ... } }`,
-        'invalid-system',
-      );
-    for (const [name, part] of Object.entries(partsByName ?? {}))
-      rejectUnknownFields(part, fields, `${kind} "${name}" of ${label}`);
-  }
+  for (const [kind, partsByName, fields] of namedParts)
+    validateNamed(kind, partsByName, fields, label);
+  validateScenarios(definition.scenarios, label);
   for (const [name, rule] of Object.entries(definition.rules ?? {})) {
     const changes = { provide: true, patch: true, recover: true } as const;
     rejectUnknownFields(

@@ -1,4 +1,5 @@
 /** Defines systems: nodes, network, timing and properties, as a function of parameters. */
+
 import type { AnyStateMachine, ContextFrom, InputFrom } from 'xstate';
 import type { Distribution } from '../data/distribution.ts';
 import type { ParameterSpecs, ParameterValue, ParameterValues } from '../data/parameters.ts';
@@ -12,6 +13,7 @@ import type { MeterFactory } from './meter.ts';
 import type { NetworkOptions } from './network.ts';
 import type { OpaqueExecution } from './opaque-execution.ts';
 import { type Properties, type Property, resolveProperties, type Timing } from './property.ts';
+import { listedScenarios, type Scenarios } from './scenarios.ts';
 import type { Scope } from './scope.ts';
 import { inheritsStages, type Stage, type StagedSystem, withOwnStages } from './stage.ts';
 import type { Sweep } from './sweep.ts';
@@ -147,8 +149,11 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly spans?: Readonly<Record<string, Span>>;
   /** Ratios by name: `{ amplification: { of: 'messagesByType.call.sent', per: 'operations.arrived' } }`. */
   readonly ratios?: Readonly<Record<string, Ratio>>;
-  /** Named settings of a run, such as its faults and its load. The first is the default of `run`, swarms and `fuzz`. */
-  readonly scenarios?: Readonly<Record<string, Scenario>>;
+  /**
+   * Named settings of a run, such as its faults and its load, or a function from the parameters to them. The first is the
+   * default of `run`, swarms and `fuzz`.
+   */
+  readonly scenarios?: Scenarios<NoInfer<P>>;
   /** Parameter sweeps by name. `compare` runs the first, unless it is given other systems too. */
   readonly sweeps?: Readonly<Record<string, Sweep>>;
   /** How `compare` scales the system, and which of its timeouts detects failures. */
@@ -289,8 +294,10 @@ export interface System<
   P extends ParameterSpecs = ParameterSpecs,
   N extends Nodes = Nodes,
   O = unknown,
-> extends Omit<SystemOptions<P, N, O>, 'properties'> {
+> extends Omit<SystemOptions<P, N, O>, 'properties' | 'scenarios'> {
   readonly kind: 'system';
+  /** Those that read parameters are listed with their values for the defaults. */
+  readonly scenarios?: Readonly<Record<string, Scenario>>;
   readonly properties: readonly Property<View<N, O, ParameterValues<P>>>[];
   readonly variations: readonly Variation[];
 }
@@ -322,8 +329,10 @@ export function defineSystem<
     resolveProperties([...properties, ...options.lemmas], options.name);
   // A variant that is spread into the options keeps its changes.
   const { variations = [] } = options as Partial<Pick<System, 'variations'>>;
+  const { scenarios, ...others } = options;
+  const listed = scenarios && { scenarios: listedScenarios(scenarios, options) };
   return withOwnStages(
-    { ...options, kind: 'system', properties, variations },
+    { ...others, ...listed, kind: 'system', properties, variations },
     inheritsStages(options),
   );
 }

@@ -1,9 +1,11 @@
 /** Defines variants of systems, which implement lessons, injected bugs and alternative versions of a protocol. */
+
 import type { AnyStateMachine } from 'xstate';
 import { suggestion, UserError } from '../data/errors.ts';
 import type { ParameterSpecs } from '../data/parameters.ts';
 import type { Process } from '../machine/process.ts';
 import { resolveProperties } from './property.ts';
+import { listedScenarios } from './scenarios.ts';
 import { withOwnStages } from './stage.ts';
 import type { MachineConfigData, System, SystemOptions, Variation } from './system.ts';
 import { validateVariation } from './system-rules.ts';
@@ -40,8 +42,16 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
 ): System<P, N, O> {
   const variantName = `${system.name}/${name}`;
   validateVariation(variation, variantName);
-  const { provide, patch, recover, parameters, configurations, properties, ...optionOverrides } =
-    variation;
+  const {
+    provide,
+    patch,
+    recover,
+    parameters,
+    configurations,
+    properties,
+    scenarios,
+    ...optionOverrides
+  } = variation;
   const rules: Variation = {
     ...(provide && { provide }),
     ...(patch && { patch }),
@@ -52,6 +62,9 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
   const changed = {
     ...system,
     ...optionOverrides,
+    ...('scenarios' in variation && {
+      scenarios: listedScenarios(scenarios ?? {}, { ...system, name: variantName }),
+    }),
     properties:
       properties === undefined ? system.properties : resolveProperties(properties, variantName),
     // A variant with other properties drops the lemmas, which were written for the original ones.

@@ -105,7 +105,10 @@ export function rehearse(
       () => !isOver && requests.length < maxRequests && events.length < maxEvents.total,
     );
   };
-  const given = settingsOf(scenarioOf(instance.system, options.scenario)?.scenario, options);
+  const given = settingsOf(
+    scenarioOf(instance.system, options.scenario, instance.parameters)?.scenario,
+    options,
+  );
   const settings = options.horizonMs === undefined ? extendHorizon(given) : given;
   const { faults, answerWithinMs, horizonMs } = settings;
   const prepared = withOperations(withFittedEngine(declared, settings, options.seed), settings);

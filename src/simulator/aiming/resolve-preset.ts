@@ -33,7 +33,7 @@ export function resolvePreset(
   options: RunOptions,
 ): PresetSettings & { readonly faults: Schedule } {
   const { seed } = options;
-  const scenario = scenarioOf(system, options.scenario)?.scenario;
+  const scenario = scenarioOf(system, options.scenario, options.parameters)?.scenario;
   const declared = prepareSystem(system, { ...scenario?.parameters, ...options.parameters });
   const prepared = preparedFor(declared, workloadOf(scenario, options));
   const { instance } = prepared;

@@ -62,7 +62,8 @@ export function reproduce(system: AnySystem, { header, footer }: RunFile): Run |
   if (footer.digest === undefined || seed === undefined) return undefined;
   try {
     // The file's faults begin with those of the scenario. Skip them, since `run` adds them again.
-    const scenarioFaultCount = scenarioOf(system, scenario)?.scenario.faults?.length ?? 0;
+    const scenarioFaultCount =
+      scenarioOf(system, scenario, parameters)?.scenario.faults?.length ?? 0;
     const situation = { parameters, ...(scenario === undefined ? {} : { scenario }) };
     // The swarm preset also draws latencies from the seed. The file does not say which preset was used, so try both
     // without and with those latencies.

@@ -21,7 +21,7 @@ const recording = {
 /** The beginning of the first scenario without its faults, or of the declared operations if it needs other parameters. */
 export function runWithoutFaults(prepared: PreparedSystem): Rehearsal {
   const { instance } = prepared;
-  const { scenario } = scenarioOf(instance.system, undefined) ?? {};
+  const { scenario } = scenarioOf(instance.system, undefined, instance.parameters) ?? {};
   const runOf = (settings: typeof scenario): Rehearsal => {
     const trial = { ...settings, description: 'no faults', faults: [] };
     const system = { ...instance.system, scenarios: { trial } };

@@ -25,7 +25,7 @@ export function resumedSimulation(
 ): Simulation {
   const prepared = withInstance(prepareSystem(instance.system, instance.parameters), instance);
   // The timeouts of a system fit the latencies of its first scenario.
-  const { scenario } = scenarioOf(instance.system, undefined) ?? {};
+  const { scenario } = scenarioOf(instance.system, undefined, instance.parameters) ?? {};
   const timeline = new Timeline();
   timeline.now = atUs;
   return new Simulation(

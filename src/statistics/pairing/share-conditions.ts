@@ -57,9 +57,16 @@ export function shareConditions(
   const notShared = new Set<string>();
   const report = (difference: string): void => void notShared.add(difference);
   const hasNamesake = named !== undefined && Object.hasOwn(second.scenarios ?? {}, named.name);
-  const own = scenarioOf(second, hasNamesake ? named.name : undefined)?.scenario;
+  const ownFor = (values?: object) =>
+    scenarioOf(second, hasNamesake ? named.name : undefined, values)?.scenario;
   const chosen = { ...named?.scenario.parameters, ...options.parameters };
-  let parameters = sharedParameters(instance, second, { chosen, own: own?.parameters }, report);
+  let parameters = sharedParameters(
+    instance,
+    second,
+    { chosen, own: ownFor()?.parameters },
+    report,
+  );
+  const own = ownFor(parameters);
   // A design gets the client of a handler only from a workload that calls it.
   const refusal = rejectionOf(() => {
     parameters = { ...parameters, ...addedParameters(instantiate(second, parameters), settings) };

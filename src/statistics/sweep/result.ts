@@ -38,7 +38,8 @@ export interface SettingResult extends Measured {
 
 /** The runs of the winner on fresh seeds. They took no part in its selection, so their estimates are unbiased by it. */
 export interface Confirmation extends Measured {
-  readonly outcome: 'confirmed' | 'failed' | 'inconclusive';
+  /** `measured` takes the place of `confirmed` if there is no bound to confirm. */
+  readonly outcome: 'confirmed' | 'measured' | 'failed' | 'inconclusive';
 }
 
 export interface SweepResult extends Objectives, Pick<SweepPlan, 'vary' | 'runs'> {
@@ -119,7 +120,8 @@ function confirm(plan: SweepPlan, winner: Measured, runs: Runs): Confirmation {
   const standing = judgeBounds(plan.bounds, runs, confidence);
   if (standing === 'violated' || standing === 'misses') return { ...measured, outcome: 'failed' };
   const isCertain = standing === 'meets' && (measured.unknown ?? winner.unknown) === undefined;
-  return { ...measured, outcome: isCertain ? 'confirmed' : 'inconclusive' };
+  if (!isCertain) return { ...measured, outcome: 'inconclusive' };
+  return { ...measured, outcome: plan.bounds.length > 0 ? 'confirmed' : 'measured' };
 }
 
 function verdictOf(
@@ -132,7 +134,8 @@ function verdictOf(
     settings.every(({ standing }) => standing === 'misses') ||
     confirmation?.outcome === 'failed';
   if (isViolated) return 'violated';
-  if (confirmation !== undefined) return confirmation.outcome === 'confirmed' ? 'holds' : 'unknown';
+  if (confirmation !== undefined)
+    return confirmation.outcome === 'inconclusive' ? 'unknown' : 'holds';
   const isSound = ({ unknown }: Measured): boolean => unknown === undefined;
   const holds = settings.some(({ standing }) => standing !== undefined)
     ? settings.some((setting) => setting.standing === 'meets' && isSound(setting))

@@ -90,7 +90,11 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
   const horizonMs =
     runOptions.horizonMs ??
     result.cut?.atMs ??
-    planHorizon(system, scenarioOf(system, runOptions.scenario)?.scenario, runOptions).lastMs;
+    planHorizon(
+      system,
+      scenarioOf(system, runOptions.scenario, runOptions.parameters)?.scenario,
+      runOptions,
+    ).lastMs;
   const { verdict, properties, metrics, audit } = result;
   const { arrived, inTime, errors, degraded, aborted, availability, latency } = metrics.operations;
   const violated = properties.filter((property) => property.verdict === 'violated');

@@ -30,10 +30,12 @@ export function sweepChart(
   const settings = sound.filter((setting) => setting.metrics[metric]);
   if (settings.length === 0) return undefined;
   const sizeOf = (name: string): number => result.vary[name]?.length ?? 0;
+  // A parameter that is the goal, such as the highest rate, is what the reader looks up.
+  const isGoal = (name: string) => Number(name === result.goal?.name);
   const [axis] = variedNames(result)
-    .filter((name) => typeof result.vary[name]?.[0] === 'number' && sizeOf(name) > 2)
+    .filter((name) => typeof result.vary[name]?.[0] === 'number' && sizeOf(name) > 2 - isGoal(name))
     .filter((name) => result.settings.length / sizeOf(name) <= maxLines)
-    .toSorted((a, b) => sizeOf(b) - sizeOf(a));
+    .toSorted((a, b) => isGoal(b) - isGoal(a) || sizeOf(b) - sizeOf(a));
   const drawn = { ...result, settings };
   const notes = [
     metricOf(metric).unit === 'ms' &&
@@ -89,7 +91,7 @@ export const boundsOn = ({ bounds }: SweepResult, metric: MetricName) =>
 export function axisOf(metric: MetricName) {
   const unit = unitOf(metric).trim();
   const title = `${metricOf(metric).label}${unit === '' ? '' : ` (${unit})`}`;
-  return { title, hasZero: metric !== 'availability' };
+  return { title, hasZero: !metric.endsWith('availability') };
 }
 
 function lineChart(result: SweepResult, metric: MetricName, axis: string): ChartSpec {

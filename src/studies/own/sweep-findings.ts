@@ -139,11 +139,11 @@ function answers(result: SweepResult): readonly SweepFinding[] {
   ) as [Measured[], Measured[], Measured[]];
   const findings: SweepFinding[] = [];
   if (winner !== undefined && result.confirmation !== undefined) {
-    const isConfirmed = result.confirmation.outcome === 'confirmed';
+    const isSound = ['confirmed', 'measured'].includes(result.confirmation.outcome);
     findings.push({
-      label: isConfirmed ? 'Best' : 'Selected',
-      ...(isConfirmed && { tone: 'holds' }),
-      text: `${nameOf(result, winner)}${figuresText(result, winner, ', with ')}.`,
+      label: isSound ? 'Best' : 'Selected',
+      ...(isSound && { tone: 'holds' }),
+      text: `${nameOf(result, winner)}${figuresText(result, winner, ', with ')}.${edgeText(result, winner)}`,
     });
     if (tied.length > 0)
       findings.push({
@@ -170,6 +170,17 @@ function answers(result: SweepResult): readonly SweepFinding[] {
       text: `The runs cannot tell whether the objectives are met by ${namesOf(result, undecided)}${winner === undefined ? '' : ', which could be better'}. ${moreRuns(result)}`,
     });
   return findings;
+}
+
+/** If the goal is a parameter and its last value wins, the sweep has not found where the bounds end. */
+function edgeText({ goal, bounds, vary }: SweepResult, { parameters }: Measured): string {
+  const values = goal && vary[goal.name]?.map(Number);
+  if (goal === undefined || values === undefined || values.length < 2 || bounds.length === 0)
+    return '';
+  const edge = Math[goal.direction === 'highest' ? 'max' : 'min'](...values);
+  return parameters[goal.name] === edge
+    ? ` This is the ${goal.direction} ${goal.name} that was tried, so the limit may lie beyond it.`
+    : '';
 }
 
 /** Suggests enough runs to show each bound on a share if no request fails, and to give each percentile an interval. */
@@ -202,13 +213,14 @@ function confirmationFinding(result: SweepResult, confirmation: Confirmation): S
   const { outcome, runs, violations: violated } = confirmation;
   const seeds = `On ${countOf(runs, 'fresh seed')}`;
   const figures = figuresText(result, confirmation, ' it has ');
-  if (outcome === 'confirmed')
+  const text = `${seeds}${figures || ' it violates no property'}.`;
+  if (outcome === 'confirmed') return { label: 'Confirmed', tone: 'holds', text };
+  const label = result.bounds.length > 0 ? 'Not confirmed' : 'Fresh seeds';
+  if (outcome === 'measured')
     return {
-      label: 'Confirmed',
-      tone: 'holds',
-      text: `${seeds}${figures || ' it violates no property'}.`,
+      label,
+      text: figures ? `${text} Quote this figure, since the selection favours luck.` : text,
     };
-  const label = 'Not confirmed';
   if (violated.length > 0)
     return { label, tone: 'violated', text: `${seeds} it violates a property. Do not use it.` };
   const boundsThat = (verdict: string): string =>

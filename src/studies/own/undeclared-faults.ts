@@ -1,8 +1,10 @@
 /** Tells a hang under a fault that nobody has declared, which is a measured fact, from a violation. */
+
 import { isSafety } from '../../checker/config.ts';
 import { stuckFailure, violationsOf } from '../../fuzzing/attempt.ts';
 import type { Fault, Schedule } from '../../model/situation/faults.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
+import { changedScenario } from '../../model/system/scenarios.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { presetSchedule } from '../../simulator/faults/presets.ts';
 import { noResponse, type RequestObservation } from '../../simulator/metrics/requests.ts';
@@ -66,7 +68,7 @@ export const withoutFaults = (system: AnySystem, kinds: FaultKinds): AnySystem =
     scenarios: Object.fromEntries(
       Object.entries(system.scenarios).map(([name, one]) => [
         name,
-        { ...one, faults: withoutKinds(one.faults ?? [], kinds) },
+        changedScenario(one, (own) => ({ ...own, faults: withoutKinds(own.faults ?? [], kinds) })),
       ]),
     ),
   }),
@@ -76,7 +78,7 @@ export const withoutFaults = (system: AnySystem, kinds: FaultKinds): AnySystem =
 function controlOf(instance: Instance, options: RunOptions, undeclared: FaultKinds) {
   const { system, parameters } = instance;
   const hasAny = (faults: Schedule = []) => withoutKinds(faults, undeclared).length < faults.length;
-  const isInScenario = hasAny(scenarioOf(system, options.scenario)?.scenario.faults);
+  const isInScenario = hasAny(scenarioOf(system, options.scenario, parameters)?.scenario.faults);
   if (!isInScenario && !hasAny(options.faults)) return undefined;
   return {
     instance: isInScenario ? instantiate(withoutFaults(system, undeclared), parameters) : instance,

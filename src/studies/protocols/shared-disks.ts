@@ -115,7 +115,7 @@ export function simulationOf(
   timeline: Timeline,
   observe: Observer<void>,
 ): Simulation {
-  const scenario = scenarioOf(system, options.scenario)?.scenario;
+  const scenario = scenarioOf(system, options.scenario, options.parameters)?.scenario;
   const settings = settingsOf(scenario, options);
   const parameters = { ...scenario?.parameters, ...options.parameters };
   const prepared = withOperations(prepareSystem(system, parameters), settings);
