@@ -47,6 +47,8 @@ export interface CheckArguments {
   readonly confirm?: string;
   readonly trace?: string;
   readonly out?: string;
+  /** The scenarios of a review, separated by commas. */
+  readonly scenario?: string;
   readonly story?: boolean;
   readonly json?: boolean;
 }
@@ -65,6 +67,11 @@ export function validateCheckArguments(subject: NamedSystem, flags: CheckArgumen
     throw new UserError(
       `--workload ${flags.workload} needs clients, but "${subject.system.name}" is a transition system, which has ` +
         'none; leave it out',
+      'invalid-usage',
+    );
+  if (flags.scenario !== undefined && flags.out === undefined)
+    throw new UserError(
+      `--scenario ${flags.scenario} adds runs to a review, and a check itself uses no scenario; add --out review.md, or use \`run\``,
       'invalid-usage',
     );
   const [needsStates] = (['save', 'export', 'confirm'] as const).filter((flag) => flags[flag]);

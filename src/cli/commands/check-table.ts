@@ -25,6 +25,8 @@ export async function checkTable(
   validate(subject, flags);
   const { out } = flags;
   if (out !== undefined) await assertWritable(out, io);
+  if (flags.scenario !== undefined)
+    (await import('../review/scenario-table.ts')).scenarioNames(subject, flags);
   const guarantees = await checkGuarantees(subject, lists, flags, io);
   const written = { traces: await writeTraces(guarantees, flags.trace, io), review: out };
   if (out !== undefined) await writeReview(out, { subject, guarantees, flags }, io);
@@ -67,7 +69,9 @@ function validate(subject: NamedSystem, flags: CheckArguments): void {
 
 async function writeReview(out: string, review: Omit<Review, 'command'>, io: Io): Promise<void> {
   const { reviewDocument } = await import('../review/review.ts');
-  const command = `${reproduceCommand(review.subject, review.flags, io)} ${shellCommand(['--out', out])}`;
+  const { scenario } = review.flags;
+  const own = ['--out', out, ...(scenario === undefined ? [] : ['--scenario', scenario])];
+  const command = `${reproduceCommand(review.subject, review.flags, io)} ${shellCommand(own)}`;
   const document = await reviewDocument({ ...review, command }, io);
   // Every picture of a review has Mermaid text, so the Markdown is one file.
   const text = /\.html?$/i.test(out)

@@ -5,6 +5,7 @@
 import type { FuzzOptions, FuzzProgress, FuzzResult, Violation } from '../../fuzzing/index.ts';
 import { type RunFile, type Schedule, UserError } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { trafficWarning } from '../../reports/text/traffic-warning.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
@@ -24,6 +25,7 @@ import {
   type SavedViolation,
   type ShownViolation,
 } from '../output/fuzz-output.ts';
+import { fuzzedScenario } from '../output/fuzzed-scenario.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import { propertyLocator } from '../output/property-locator.ts';
@@ -56,6 +58,8 @@ export async function fuzzCommand(
     const faults = await faultsArgument(flags.faults, io);
     await assertFolder(out, io);
     const options = await fuzzOptions(flags, faults, io);
+    const scenario = json && !io.isLive ? undefined : fuzzedScenario(system, options);
+    if (scenario !== undefined) io.err(wrapText(scenario, io.width));
     const files: string[] = [];
     const found = async (violation: Violation): Promise<void> => {
       const runFile = withOrigin(violation.runFile, subject);

@@ -1,4 +1,5 @@
 /** The section "Metrics" of a review. */
+import type { AnySystem } from '../../index.ts';
 import { type Block, type Column, code, paragraph, table } from '../../reports/page/document.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
 import { shellCommand } from '../arguments/arguments.ts';
@@ -29,10 +30,7 @@ export function metricsBlocks(
     const title = [formatSettings(variant.settings), pluralize(runs, 'run')].filter(Boolean);
     return groups.map((group) => ({ ...group, title: title.join(', ') }));
   });
-  const share = (fraction: number | null) =>
-    fraction === null ? 'no data' : percent(fraction).replaceAll(' ', '\u00a0');
-  const time = (ms: number | null | undefined) =>
-    typeof ms === 'number' ? `${formatCount(Math.round(ms))}\u00a0ms` : 'no data';
+  const [scenario] = Object.keys((subject.system as AnySystem).scenarios ?? {});
   const hasP99 = ({ metrics }: Row) => metrics.latency.count >= minResponsesForP99;
   const figures: readonly (readonly [string, (row: Row) => string, isShown?: boolean])[] = [
     ['requests', ({ metrics }) => formatCount(metrics.requests)],
@@ -42,15 +40,15 @@ export function metricsBlocks(
       ({ metrics }) => formatCount(metrics.degraded),
       rows.some(({ metrics }) => metrics.degraded > 0),
     ],
-    ['error rate', ({ metrics }) => share(metrics.errorRate)],
-    ['availability', ({ metrics }) => share(metrics.availability)],
-    ['p50', ({ metrics }) => time(metrics.latency.percentilesMs?.p50)],
+    ['error rate', ({ metrics }) => shareText(metrics.errorRate)],
+    ['availability', ({ metrics }) => shareText(metrics.availability)],
+    ['p50', ({ metrics }) => timeText(metrics.latency.percentilesMs?.p50)],
     [
       'p99',
-      (row) => time(hasP99(row) ? row.metrics.latency.percentilesMs?.p99 : null),
+      (row) => timeText(hasP99(row) ? row.metrics.latency.percentilesMs?.p99 : null),
       rows.some(hasP99),
     ],
-    ['slowest', ({ metrics }) => time(metrics.latency.maxMs)],
+    ['slowest', ({ metrics }) => timeText(metrics.latency.maxMs)],
   ];
   const columns: readonly Column<Row>[] = [
     {
@@ -87,7 +85,7 @@ export function metricsBlocks(
       : table('Metrics', rows, columns, { groupOf: ({ title }) => title }),
     paragraph(
       [
-        'These are totals of simulated runs in the default scenario, with the seeds from 1. A run ends at its first violation. A rejection is a response, so it is no error and no downtime. For other faults and confidence intervals, use ',
+        `These are totals of simulated runs${scenario === undefined ? '' : ` in the scenario "${scenario}"`}, with the seeds from 1. A run ends at its first violation. A rejection is a response, so it is no error and no downtime. For other faults and confidence intervals, use `,
         code('run --faults PRESET --runs 100'),
         '.',
       ],
@@ -96,7 +94,20 @@ export function metricsBlocks(
   ];
 }
 
-export function runCommand({ typed }: NamedSystem, set: Settings, seed: number, io: Io): string {
+export const shareText = (fraction: number | null): string =>
+  fraction === null ? 'no data' : percent(fraction).replaceAll(' ', '\u00a0');
+
+export const timeText = (ms: number | null | undefined): string =>
+  typeof ms === 'number' ? `${formatCount(Math.round(ms))}\u00a0ms` : 'no data';
+
+export function runCommand(
+  { typed }: NamedSystem,
+  set: Settings,
+  seed: number,
+  io: Io,
+  scenario?: string,
+): string {
   const pairs = Object.entries(set).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
-  return `${io.commandName} ${shellCommand(['run', typed, ...pairs, '--seed', String(seed)])}`;
+  const chosen = scenario === undefined ? [] : ['--scenario', scenario];
+  return `${io.commandName} ${shellCommand(['run', typed, ...pairs, '--seed', String(seed), ...chosen])}`;
 }

@@ -1,4 +1,4 @@
-/** The design review: a document with the guarantees, the calls, the executions and the metrics of a design. */
+/** The design review: a document with the guarantees, the scenarios, the calls, the executions and the metrics of a design. */
 import type { AnySystem } from '../../index.ts';
 import {
   type Block,
@@ -22,6 +22,7 @@ import { collapsedList, executionsOf } from './executions.ts';
 import type { Guarantees } from './guarantees.ts';
 import { metricsBlocks } from './metrics.ts';
 import { sampleOf } from './samples.ts';
+import { scenarioBlocks, scenarioNames } from './scenario-table.ts';
 import { type Cell, guaranteeTable, type Row, verdictClauses } from './table.ts';
 
 export interface Review {
@@ -58,6 +59,7 @@ export async function reviewDocument(review: Review, io: Io): Promise<Document> 
       ...(system.description === undefined ? [] : [paragraph(system.description)]),
       heading('Guarantees'),
       ...guaranteeBlocks(guarantees),
+      ...scenarioBlocks(subject, scenarioNames(subject, flags), samples, io),
       heading('Who calls whom'),
       await callGraphFigure(system, guarantees, flags.set ?? {}, traces),
       ...(violations.length === 0 ? [] : [heading('Violations'), ...violations]),
