@@ -1,0 +1,149 @@
+// Without a fault, a wait with the default timeout loses nothing.
+import { type AnySystem, constant, type RunOptions, run, uniform, verify } from 'counterpoint';
+import {
+  block,
+  defineDesign,
+  handler,
+  job,
+  queue,
+  service,
+  sleep,
+  withPolicies,
+  worker,
+} from 'counterpoint/designs';
+import { timeout } from 'counterpoint/patterns';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { sized } from '../sizes.ts';
+
+function backlogWith(consumers: number, seed: number, maxLatencyMs: number) {
+  const system: AnySystem = defineDesign({
+    name: 'consumers',
+    services: { inbox: queue<null>({ visibilityMs: 60_000, concurrency: 100 }) },
+    processes({ inbox }) {
+      const consumer = worker(function* () {
+        yield* inbox.ack((yield* inbox.receive()).id);
+      });
+      const all = Array.from({ length: consumers }, (_, at) => [`consumer${at}`, consumer]);
+      return {
+        put: handler(() => inbox.send(null), { concurrency: 100 }),
+        ...Object.fromEntries(all),
+      };
+    },
+  });
+  const { metrics } = run(system, {
+    seed,
+    latency: uniform(maxLatencyMs / 2, maxLatencyMs),
+    forceLatency: constant(0),
+    workload: [
+      {
+        loop: 'open',
+        arrivals: { kind: 'poisson', perSecond: 2 },
+        mix: [{ operation: { type: 'REQUEST', service: 'put' } }],
+        fields: { call: { kind: 'serial' } },
+        operations: 12,
+      },
+    ],
+  });
+  return metrics.services?.inbox?.backlog;
+}
+
+test('more idle consumers never make a message wait longer, beyond the gap between two polls', () => {
+  const [fewer, added] = [fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 9 })];
+  fc.assert(
+    fc.property(fewer, added, fc.nat(), fc.constantFrom(15, 100, 300), (count, more, seed, ms) => {
+      const [few, many] = [count, count + more].map((one) => backlogWith(one, seed, ms));
+      // All may be between two polls, for the pause of 100 ms and two hops. The two hops of the delivery vary by half.
+      expect(many?.peakAgeMs).toBeLessThanOrEqual((few?.peakAgeMs ?? 0) + 100 + 3 * ms);
+      expect(many?.left).toBe(0);
+    }),
+    { seed: 1, numRuns: sized(25, 8) },
+  );
+});
+
+/** A token is put at a time, and a job waits for it. */
+function oneToken(
+  atMs: number,
+  { limitMs = 0, withinMs = 5000, timeouts = 0, takesMs = 0 } = {},
+): AnySystem {
+  const box = service({
+    state: { put: 0, taken: 0 },
+    operations: {
+      put: (state) => ++state.put,
+      take: (state) => (state.put > state.taken ? ++state.taken : block()),
+    },
+    time: constant(takesMs),
+  });
+  return defineDesign({
+    name: 'one-token',
+    services: { box },
+    scope: { crashes: 0, timeouts, callsWithinMs: 50, startsWithinMs: 0 },
+    processes: ({ box }) => {
+      const take = withPolicies(box.take, limitMs ? [timeout({ after: constant(limitMs) })] : []);
+      return {
+        giver: job(function* () {
+          yield* sleep(atMs);
+          yield* box.put();
+        }),
+        taker: job(() => take()),
+      };
+    },
+    properties: ({ invariant, endsWithin }) => [
+      invariant('not lost', ({ box, taker }) => taker.status !== 'failed' || box.taken === 0),
+      endsWithin('in time', 'taker', withinMs),
+    ],
+  });
+}
+
+const verdictOf = (system: AnySystem) => run(system, { seed: 1, latency: constant(10) }).verdict;
+
+describe('a grant near the limit', () => {
+  const times = [970, 980, 985, 995, 1005];
+
+  test('is never lost in a run or a check without faults', async () => {
+    for (const atMs of times) expect(verdictOf(oneToken(atMs))).toBe('holds');
+    expect((await verify(oneToken(985))).verdict).toBe('holds');
+  });
+
+  test('can cross a declared timeout', () =>
+    expect(times.map((atMs) => verdictOf(oneToken(atMs, { limitMs: 1000 })))).toContain(
+      'violated',
+    ));
+
+  test('can still be lost by the network', async () =>
+    expect((await verify(oneToken(985, { timeouts: 1 }))).verdict).toBe('violated'));
+});
+
+describe('the end of a wait', () => {
+  const endsWithin = (withinMs: number, options: Partial<RunOptions> = {}, takesMs = 0) =>
+    run(oneToken(8000, { withinMs, takesMs }), {
+      seed: 1,
+      latency: constant(10),
+      ...options,
+    }).properties.some(({ name, verdict }) => name === 'in time' && verdict === 'holds');
+  const crashAt = (atMs: number) =>
+    ({ faults: [{ fault: 'crash', node: 'box', atMs, forMs: 3000 }] }) as const;
+
+  test('comes a round trip after the limit', () =>
+    expect([endsWithin(1015), endsWithin(1030)]).toEqual([false, true]));
+
+  test('comes after the limit once more if a message is lost', () =>
+    expect([endsWithin(1990, crashAt(500)), endsWithin(2010, crashAt(500))]).toEqual([
+      false,
+      true,
+    ]));
+
+  test('comes at the limit if the call is slow or lost before it waits', () =>
+    expect([endsWithin(1010, crashAt(1)), endsWithin(1010, {}, 1500)]).toEqual([true, true]));
+
+  // With calls of 50 ms, the wait can end at 1,050 ms, and the outcome of the job can take another 50 ms.
+  test.each([
+    [0, 1090, 1250],
+    [1, 1990, 2200],
+  ])('with %i timeouts is not proved by %i ms, but by %i ms', async (timeouts, early, late) => {
+    const verdictBy = async (withinMs: number) =>
+      (await verify(oneToken(8000, { withinMs, timeouts }), { properties: ['in time'] })).verdict;
+    expect(await verdictBy(early)).not.toBe('holds');
+    expect(await verdictBy(late)).toBe('holds');
+  });
+});
