@@ -8,8 +8,9 @@ import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Scenario, Workload } from '../model/situation/scenario.ts';
 import { addedParameters, type WorkloadOptions } from '../model/situation/workload.ts';
+import { configurationsOf } from '../model/system/configurations.ts';
 import { type Instance, instantiate } from '../model/system/instance.ts';
-import { scenarioFor } from '../model/system/scenarios.ts';
+import { computerOf } from '../model/system/scenarios.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { defaultSettings, type RunOptions } from './options.ts';
 
@@ -55,6 +56,17 @@ export function scenarioOf(
       'unknown-scenario',
     );
   return { name, scenario: scenarioFor(system, scenario, parameters) };
+}
+
+/** The scenario for the parameters of its run: the given ones, then its own, then those of a variant. */
+function scenarioFor(system: AnySystem, scenario: Scenario, given: object = {}): Scenario {
+  const compute = computerOf(scenario);
+  if (compute === undefined) return scenario;
+  const computeWith = (own?: object) =>
+    compute(configurationsOf(system, { ...own, ...given })[0] ?? {});
+  const first = computeWith();
+  const { parameters } = first;
+  return parameters === undefined ? first : { ...computeWith(parameters), parameters };
 }
 
 /** The selected scenario, and the system instantiated with its parameters and the caller's overrides. */

@@ -150,7 +150,9 @@ test('each default in the sources has an example here', () => {
     .filter((text) => text.includes('DefaultInEffect'))
     .flatMap((text) => [...text.matchAll(/(?:option: |unlessGiven\(\s*)'(\w+)'/g)])
     .map(([, option]) => option);
-  expect(new Set([...named, 'engine.timeoutMs'])).toEqual(new Set(Object.keys(examples)));
+  // Components name their options by one rule, so those are not spelled out there.
+  const others = ['engine.timeoutMs', 'visibilityMs', 'transactionTimeoutMs'];
+  expect(new Set([...named, ...others])).toEqual(new Set(Object.keys(examples)));
 });
 
 test.each(Object.entries(examples))(

@@ -290,6 +290,7 @@ describe('a run names', () => {
 
   test('the workflows that start without a request', () => {
     expect(optionsOf(runShop({ workload: every(40_000, { operations: 2 }) }))).toEqual([
+      'forceLatency',
       'executions',
     ]);
   });
@@ -367,7 +368,7 @@ describe('a queue under a workload', () => {
 
   test('delivers the oldest message first, and the verdict names fuzz', () => {
     const result = run(mail, { seed: 1 });
-    expect(optionsOf(result)).toEqual(['queueOrder']);
+    expect(optionsOf(result)).toEqual(['forceLatency', 'queueOrder']);
     expect(describeRunVerdict(result)).toMatch(/^holds.*oldest message first.*fuzz/);
   });
 

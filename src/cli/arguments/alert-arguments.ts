@@ -13,7 +13,6 @@ import {
 import { readText } from '../../files/index.ts';
 import { UserError } from '../../index.ts';
 import { suggestion } from '../../model/data/errors.ts';
-import { scenarioFor } from '../../model/system/scenarios.ts';
 import { parseDurationMs, type RuleGroup } from '../../monitoring/index.ts';
 import { readMetricsPage } from '../../monitoring/mapping/metrics-page.ts';
 import { parseMetricOverride, parseStatusOverride } from '../../monitoring/mapping/overrides.ts';
@@ -21,6 +20,7 @@ import { readAlertmanagerConfig } from '../../monitoring/notifications/alertmana
 import { remediationNames } from '../../patterns/incidents/control.ts';
 import { validateRouting } from '../../patterns/incidents/monitored.ts';
 import { incidentSystem } from '../../patterns/incidents/system.ts';
+import { type NamedScenario, scenarioOf } from '../../simulator/run-settings.ts';
 import type { Io } from '../io.ts';
 import { namedSystem, requireMachines } from './system-argument.ts';
 
@@ -209,17 +209,8 @@ async function customIncident(flags: AlertArguments, name: string, io: Io): Prom
         'invalid-usage',
       );
   const system = requireMachines(await namedSystem(incident, io.cwd));
-  const scenario = system.scenarios?.[name];
-  if (scenario === undefined)
-    throw new UserError(
-      `${system.name} has no scenario "${name}"${suggestion(name, Object.keys(system.scenarios ?? {}))}`,
-      'unknown-scenario',
-    );
-  return scenarioIncident(name, {
-    system,
-    scenario: scenarioFor(system, scenario, parameters),
-    parameters,
-  });
+  const { scenario } = scenarioOf(system, name, parameters) as NamedScenario;
+  return scenarioIncident(name, { system, scenario, parameters });
 }
 
 /**

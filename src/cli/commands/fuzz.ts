@@ -58,8 +58,6 @@ export async function fuzzCommand(
     const faults = await faultsArgument(flags.faults, io);
     await assertFolder(out, io);
     const options = await fuzzOptions(flags, faults, io);
-    const scenario = json && !io.isLive ? undefined : fuzzedScenario(system, options);
-    if (scenario !== undefined) io.err(wrapText(scenario, io.width));
     const files: string[] = [];
     const found = async (violation: Violation): Promise<void> => {
       const runFile = withOrigin(violation.runFile, subject);
@@ -118,7 +116,7 @@ async function fuzzOptions(
 }
 
 async function runFuzzer(
-  request: Omit<CampaignRequest, 'workers' | 'progress'>,
+  request: Omit<CampaignRequest, 'workers' | 'started' | 'progress'>,
   { runs, workers, json = false }: FuzzArguments,
   io: Io,
 ): Promise<FuzzResult> {
@@ -132,8 +130,12 @@ async function runFuzzer(
         `${formatCount(completed)} of ${total}, ${progressBar(completed / of)}, ${pluralize(violations, 'violation')}, ${Math.round((seconds / completed) * (of - completed))} s left`,
     );
   };
+  const started = (): void => {
+    const scenario = fuzzedScenario(request.system, request.options);
+    if (scenario !== undefined && (!json || io.isLive)) io.err(wrapText(scenario, io.width));
+  };
   try {
-    return await runCampaign({ ...request, workers, progress }, io);
+    return await runCampaign({ ...request, workers, started, progress }, io);
   } finally {
     line.end();
   }

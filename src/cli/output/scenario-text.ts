@@ -1,7 +1,7 @@
 /** The scenario in the heading of a result. Its name alone would misdescribe a run with further faults. */
 
 import type { AnySystem, Schedule } from '../../index.ts';
-import { scenarioFor } from '../../model/system/scenarios.ts';
+import { scenarioOf } from '../../simulator/run-settings.ts';
 
 interface Setup {
   readonly scenario?: string | undefined;
@@ -17,8 +17,8 @@ export function scenarioNote(
   system?: AnySystem,
 ): string {
   if (scenario === undefined) return '';
-  const declared = system?.scenarios?.[scenario];
-  const own = (declared && scenarioFor(system, declared, parameters).faults) ?? [];
+  const isDeclared = system?.scenarios?.[scenario] !== undefined;
+  const own = (isDeclared && scenarioOf(system, scenario, parameters)?.scenario.faults) || [];
   if (preset === 'none' && faults.length <= own.length) return `, scenario ${scenario}`;
   return system === undefined && preset === 'none'
     ? `, with faults, based on scenario ${scenario}`

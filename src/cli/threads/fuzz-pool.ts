@@ -26,6 +26,8 @@ export interface CampaignRequest {
    * The number of worker threads. Default: one per core, started once the campaign has outlasted their start-up time.
    */
   readonly workers: number | undefined;
+  /** Called before the first run, once the options are known to be valid. */
+  readonly started: () => void;
   readonly progress: (progress: FuzzProgress) => void;
   /** Gets each violation as soon as it is shrunk. */
   readonly found: (violation: Violation) => Promise<void>;
@@ -47,6 +49,7 @@ export async function runCampaign(request: CampaignRequest, io: Io): Promise<Fuz
     // The preparation already executes steps of the system.
     campaign = new Campaign(system, options);
     const runBatch = batchRunner(system, options);
+    request.started();
     const startThreadsAt = performance.now() + (workers === undefined ? startupMs : 0);
     while (!campaign.isDone && !interrupt.signal.aborted) {
       if (threads > 1 && performance.now() >= startThreadsAt) {

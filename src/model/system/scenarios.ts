@@ -7,8 +7,6 @@ import { formatValue } from '../data/fields.ts';
 import { type ParameterSpecs, type ParameterValues, parameterValues } from '../data/parameters.ts';
 import { validateReturnsValue } from '../data/user-functions.ts';
 import type { Scenario } from '../situation/scenario.ts';
-import { configurationsOf } from './configurations.ts';
-import type { AnySystem } from './system.ts';
 import { validateScenarios } from './system-rules.ts';
 
 type ByName = Readonly<Record<string, Scenario>>;
@@ -22,7 +20,8 @@ export type Scenarios<P extends ParameterSpecs> =
 /** The hidden field of a scenario that computes it. A module and the command can have different copies of the package. */
 const computed = Symbol.for('counterpoint.scenario');
 
-const computerOf = (scenario: Scenario): ((values: Values) => Scenario) | undefined =>
+/** Undefined unless the scenario reads parameters. */
+export const computerOf = (scenario: Scenario): ((values: Values) => Scenario) | undefined =>
   Reflect.get(scenario, computed);
 
 const withComputer = (scenario: Scenario, compute: (values: Values) => Scenario): Scenario =>
@@ -31,7 +30,10 @@ const withComputer = (scenario: Scenario, compute: (values: Values) => Scenario)
 /** The scenarios as a system lists them. */
 export function listedScenarios<P extends ParameterSpecs>(
   scenarios: Scenarios<P>,
-  { name: system, parameters = {} }: Pick<AnySystem, 'name' | 'parameters'>,
+  {
+    name: system,
+    parameters = {},
+  }: { readonly name: string; readonly parameters?: ParameterSpecs },
 ): ByName {
   if (typeof scenarios !== 'function') return scenarios;
   const label = `system "${system}"`;
@@ -58,17 +60,6 @@ export function listedScenarios<P extends ParameterSpecs>(
   return Object.fromEntries(
     Object.entries(compute({})).map(([name, one]) => [name, withComputer(one, named(name))]),
   );
-}
-
-/** The scenario for the parameters of its run: the given ones, then its own, then those of a variant. */
-export function scenarioFor(system: AnySystem, scenario: Scenario, given: object = {}): Scenario {
-  const compute = computerOf(scenario);
-  if (compute === undefined) return scenario;
-  const computeWith = (own?: Values) =>
-    compute(configurationsOf(system, { ...own, ...given })[0] as Values);
-  const first = computeWith();
-  const { parameters } = first;
-  return parameters === undefined ? first : { ...computeWith(parameters), parameters };
 }
 
 /** The scenario with a change, which applies for all parameters. */
