@@ -7,7 +7,7 @@ const from = (file: string): string =>
 const imports = `
   import { constant, defineSystem, exponential, oneOf } from ${from('index.js')};
   import { defineClient, defineServices, retry, task, withCompositions } from ${from('patterns/index.js')};
-  import { defineDesign, service, withPolicies, workflow } from ${from('designs/index.js')};
+  import { defineDesign, handler, service, withPolicies, workflow } from ${from('designs/index.js')};
   const load = (service, perSecond, untilMs) => [{
     loop: 'open', arrivals: { kind: 'poisson', perSecond }, untilMs,
     mix: [{ operation: { type: 'REQUEST', service } }], fields: { call: { kind: 'serial' } },
@@ -25,6 +25,17 @@ export const sweptModules = {
         return { client: defineClient(services), ...services.nodes };
       },
       scenarios: { steady: { description: '', latency: constant(0), horizonMs: 60_000, workload: load('work', 200, ${deepSized(5000, 3000)}) } },
+    });`,
+  /** An M/M/1 queue behind a handler, with 10 ms of work for each request. */
+  'rate.mts': `${imports}
+    export const system = defineDesign({
+      name: 'rate',
+      parameters: { rate: 10 },
+      services: { work: service({ operations: { do: () => 1 }, time: exponential(10) }) },
+      processes: ({ work }) => ({ api: handler(() => work.do(), { concurrency: 1000 }) }),
+      scenarios: ({ rate }) => ({
+        steady: { description: rate + ' a second.', latency: constant(0), answerWithinMs: 50, workload: load('api', rate, 4000) },
+      }),
     });`,
   /** One call in five fails. With the mode "fragile", a failed page violates a property; "broken" throws. */
   'page.mts': `${imports}

@@ -50,6 +50,25 @@ test('a sweep over the workers of a queue agrees with the M/M/c formula', async 
   expect(settings).toHaveLength(3);
 });
 
+test('the highest rate agrees with the M/M/1 formula, to one step of the sweep', async () => {
+  const { settings } = await sweep(
+    'rate.mts --set rate=15,30,45,60,75 --objective rate=highest "endToEnd.availability>=90%" --runs 5 --out rates',
+  );
+  // Response times are exponential with the rate μ − λ, so 90 % are within t if λ ≤ μ − ln(10) / t.
+  const limit = 100 - Math.log(10) / 0.05;
+  const best = settings.find(({ standing }) => standing === 'best');
+  const highestStep = 15 * Math.floor(limit / 15);
+  expect([highestStep - 15, highestStep]).toContain(best?.parameters.rate);
+  // The description of one setting is not that of the sweep.
+  expect(read('rates/index.html')).not.toContain('a second.');
+});
+
+test('a sweep without a bound confirms nothing', async () => {
+  const { out, code } = await compare('page.mts --objective availability=highest --runs 5');
+  expect([code, /confirmed/i.test(out)]).toEqual([0, false]);
+  expect(out).toMatch(/Fresh seeds {2}On 5 fresh seeds it has availability/);
+});
+
 test('the figures of a setting are those of `run --runs` with its values', async () => {
   const [setting] = (await sweep('page.mts --set attempts=2 --faults delay --seed x --runs 5'))
     .settings;

@@ -1,4 +1,4 @@
-// The three guides work as written. Their long commands run only in the deep tier.
+// The four guides work as written. Their long commands run only in the deep tier.
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -20,6 +20,7 @@ test.each([
   ['leases-and-deadlines.md', 'invoices.ts'],
   ['leases-and-deadlines.md', 'deadline.ts'],
   ['large-designs.md', 'packing.ts'],
+  ['how-much-load.md', 'shop.ts'],
 ])('%s shows all of %s, whose types are checked', (page, name) => {
   const example = readFileSync(join(root, 'docs/examples', name), 'utf8');
   expect(blocksOf(`docs/${page}`, name)[0]).toBe(example);
@@ -36,6 +37,14 @@ test('each change to a large design leaves the states that its guide quotes', ()
     cwd: withPackage(emptyProject().path),
     exitCodes: [ifDeep(unknown), holds, holds, holds, ifDeep(holds)],
   }));
+
+test('a shop has the limit and the review of its guide', async () => {
+  const [page, cwd] = ['docs/how-much-load.md', withPackage(emptyProject().path)];
+  await followGuide(page, { cwd, exitCodes: [holds, holds] });
+  const [table = 'no table'] =
+    /^\| scenario .*?\n\n/ms.exec(readFileSync(join(root, page), 'utf8')) ?? [];
+  expect(readFileSync(join(cwd, 'review.md'), 'utf8').replaceAll('\u00a0', ' ')).toContain(table);
+});
 
 test.runIf(hasTool('postgres') && hasTool('frameworks'))(
   'init writes the wallet of the guide, which is overdrawn until it locks its row',

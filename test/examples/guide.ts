@@ -58,7 +58,7 @@ export function withPackage(cwd: string): string {
 
 /** Runs `counterpoint` or `vitest`. In a project that has installed the package, that copy runs. */
 export async function outputOfNpx(command: string, cwd: string, exitCode: number) {
-  const [name, ...args] = command.split(' ');
+  const [name, ...args] = command.split(' ').map((word) => word.replace(/^"(.*)"$/, '$1'));
   const script = name === 'vitest' ? 'vitest/vitest.mjs' : 'counterpoint/bin/counterpoint.mjs';
   const installed = [cwd, root]
     .map((folder) => join(folder, 'node_modules', script))

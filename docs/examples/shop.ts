@@ -3,12 +3,8 @@ import { defineDesign, service, withPolicies, workflow } from 'counterpoint/desi
 import { timeout } from 'counterpoint/patterns';
 
 const payments = service({
-  state: { charges: {} as Record<number, number> },
-  operations: {
-    charge({ charges }, id: number) {
-      charges[id] = (charges[id] ?? 0) + 1;
-    },
-  },
+  state: { charges: 0 },
+  operations: { charge: (state, _order: number) => ++state.charges },
   idempotent: true,
   time: exponential(100),
   concurrency: 4,
@@ -25,7 +21,7 @@ const load = (perSecond: number) =>
         arrivals: { kind: 'poisson', perSecond },
         mix: [{ operation: { type: 'REQUEST', service: 'order' } }],
         fields: { call: { kind: 'serial' } },
-        untilMs: 15_000,
+        untilMs: 10_000,
       },
     ],
   }) as const;
@@ -40,21 +36,19 @@ export const system = defineDesign({
     return { order: workflow((number) => number, withPolicies(payments.charge, [limit])) };
   },
   properties: ({ invariant }) => [
-    invariant('charged at most once', ({ payments }) =>
-      Object.values(payments.charges).every((count) => count === 1),
-    ),
+    invariant('no extra charge', ({ payments, order }) => payments.charges <= order.length),
   ],
   scenarios: ({ rate }) => ({
-    calm: { description: 'Steady orders for 15 s.', ...load(rate) },
+    calm: { description: 'Steady orders for 10 s.', ...load(rate) },
     slow: {
-      description: 'Payments take three times as long from 3 s to 6 s.',
+      description: 'Payments take three times as long from 2 s to 4 s.',
       ...load(rate),
-      faults: [{ fault: 'slow', node: 'payments', atMs: 3000, forMs: 3000, factor: 3 }],
+      faults: [{ fault: 'slow', node: 'payments', atMs: 2000, forMs: 2000, factor: 3 }],
     },
     leader: {
-      description: 'The orchestrator is down from 3 s to 5 s.',
+      description: 'The orchestrator is down from 2 s to 4 s.',
       ...load(rate),
-      faults: [{ fault: 'crash', node: 'leader', atMs: 3000, forMs: 2000 }],
+      faults: [{ fault: 'crash', node: 'leader', atMs: 2000, forMs: 2000 }],
     },
   }),
 });

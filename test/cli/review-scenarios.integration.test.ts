@@ -1,0 +1,59 @@
+/** The scenarios of a design in its review, and in the first line of `fuzz`. */
+import { readFileSync } from 'node:fs';
+import { afterAll, expect, test } from 'vitest';
+import { counterpoint, folderWith, splitArguments } from './terminal.ts';
+
+const from = (file: string) => JSON.stringify(new URL(`../../dist/${file}`, import.meta.url).href);
+
+const folder = folderWith({
+  'kitchen.mjs': `
+    import { constant } from ${from('index.js')};
+    import { defineDesign, service, workflow } from ${from('designs/index.js')};
+    const load = (everyMs, untilMs) => ({
+      description: 'Steady orders.', latency: constant(1), forceLatency: constant(0),
+      workload: [{
+        loop: 'open', arrivals: { kind: 'constant', everyMs }, untilMs,
+        mix: [{ operation: { type: 'REQUEST', service: 'order' } }], fields: { call: { kind: 'serial' } },
+      }],
+    });
+    export const system = defineDesign({
+      name: 'kitchen',
+      services: { kitchen: service({ operations: { cook: () => 'ready' }, idempotent: true, time: constant(40), concurrency: 1 }) },
+      processes: ({ kitchen }) => ({ order: workflow((n) => n, () => kitchen.cook()) }),
+      properties: ({ invariant }) => [invariant('none fails', ({ order }) => order.every(({ status }) => status !== 'failed'))],
+      scenarios: {
+        calm: load(200, 1000),
+        rush: load(20, 2000),
+        broken: { ...load(200, 1000), faults: [{ fault: 'error', node: 'kitchen', atMs: 0, forMs: 900, probability: 1 }] },
+      },
+    });`,
+});
+afterAll(() => folder.remove());
+
+const command = (line: string) => counterpoint(splitArguments(line), { cwd: folder.path });
+
+test('a review has a row for each named scenario, without figures after a violation', async () => {
+  const { code } = await command('check kitchen.mjs --out review.md --scenario calm,rush,broken');
+  const text = readFileSync(folder.file('review.md'), 'utf8').replaceAll('\u00a0', ' ');
+  expect(code).toBe(0);
+  expect(text).toContain('| calm | 5 | 100 % | 44 ms | 44 ms | none | none |');
+  // Order n takes 44 + 20 (n − 1) ms, so 48 of 100 are within a second.
+  expect(text).toMatch(
+    /\| rush \| 100 \| 48 % \| 1,02\d ms \| 2,00\d ms \| late .*\| the workers of kitchen/,
+  );
+  expect(text).toMatch(/\| broken \| no data \| no data .*broken: .*violates .{1,6}none fails/s);
+  expect(text).toContain('--out review.md --scenario');
+});
+
+test.each([
+  ['--out review.md --scenario calm,rsh', 'did you mean "rush"?'],
+  ['--scenario calm', 'add --out review.md'],
+])('check %s is a usage error', async (options, message) => {
+  const { code, err } = await command(`check kitchen.mjs ${options}`);
+  expect([code, err]).toEqual([2, expect.stringContaining(message)]);
+});
+
+test('fuzz begins with its scenario and the size of that load', async () => {
+  const { err } = await command('fuzz kitchen.mjs --scenario rush --runs 1 --faults none');
+  expect(err).toMatch(/^Fuzzing the scenario rush, with about 100 operations\./);
+});
