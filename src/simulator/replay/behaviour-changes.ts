@@ -22,6 +22,8 @@ export interface BehaviourChange {
   readonly timer?: RegExp;
   /** The type of some message that the replay sends within a node, for the same purpose. */
   readonly localMessage?: string;
+  /** The type of some message that the replay sends over the network, for the same purpose. */
+  readonly sentMessage?: string;
   /** The name of some mark of the replay, for the same purpose. */
   readonly mark?: string;
   /** Matches one of the `unsolicitedMessages` of the difference, for the same purpose. */
@@ -220,6 +222,29 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     unsolicitedMessage: /^(Response|REPLY)$/,
     change: 'a client sends its next request to the server that responded',
   })),
+  ...[
+    {
+      sentMessage: 'blocked',
+      change: 'a service reports and ends a wait with the default timeout',
+    },
+    {
+      localMessage: 'DRAIN_STEP',
+      change: 'a workflow does not cancel the requests that its policies keep',
+    },
+    {
+      mark: 'asked-again',
+      decision: /"type":"cancel"/,
+      change: 'a cancellation removes the resent copies of its request',
+    },
+    { mark: 'half-opened', change: 'the probe of a circuit breaker has no time limit by default' },
+  ].flatMap((change) =>
+    (['step', 'states', 'data', 'verdict'] as const).map((field) => ({
+      ...change,
+      release: '0.9.0',
+      system: /./,
+      field,
+    })),
+  ),
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */
@@ -231,6 +256,7 @@ export function declaredChange(
     kind = '',
     timers = [],
     localMessages = [],
+    sentMessages = [],
     marks = [],
     unsolicitedMessages = [],
   }: Difference,
@@ -244,6 +270,7 @@ export function declaredChange(
       (entry.kind?.test(kind) ?? true) &&
       (entry.timer === undefined || timers.some((id) => entry.timer?.test(id))) &&
       (entry.localMessage === undefined || localMessages.includes(entry.localMessage)) &&
+      (entry.sentMessage === undefined || sentMessages.includes(entry.sentMessage)) &&
       (entry.mark === undefined || marks.includes(entry.mark)) &&
       (entry.unsolicitedMessage === undefined ||
         unsolicitedMessages.some((type) => entry.unsolicitedMessage?.test(type))) &&

@@ -21,6 +21,8 @@ export interface Difference {
   readonly timers?: readonly string[];
   /** The types of the messages that it has sent within a node. */
   readonly localMessages?: readonly string[];
+  /** The types of those that it has sent over the network. */
+  readonly sentMessages?: readonly string[];
   /** The names of its marks. */
   readonly marks?: readonly string[];
   /** The types of the messages that a process has got from another process than the one it last sent to. */
@@ -40,6 +42,11 @@ export const markNames = (replay: Replay | undefined): string[] =>
 export const localMessages = (replay: Replay | undefined): string[] =>
   (replay?.trace ?? []).flatMap(({ effects }) =>
     effects.flatMap((effect) => (effect.type === 'local' ? effect.message.type : [])),
+  );
+
+export const sentMessages = (replay: Replay | undefined): string[] =>
+  (replay?.trace ?? []).flatMap(({ effects }) =>
+    effects.flatMap((effect) => (effect.type === 'send' ? effect.envelope.message.type : [])),
   );
 
 export function unsolicitedMessages(replay: Replay | undefined): string[] {

@@ -19,6 +19,7 @@ import {
   firstDifference,
   localMessages,
   markNames,
+  sentMessages,
   unsolicitedMessages,
 } from './first-difference.ts';
 import { asRecorded, contradictsSeed, reproduce } from './recorded-run.ts';
@@ -72,6 +73,7 @@ export function openRun(system: AnySystem, file: RunFile, source: SystemSource):
       timers: armedTimers(replay),
       localMessages: localMessages(replay),
       marks: markNames(replay),
+      sentMessages: sentMessages(replay),
       unsolicitedMessages: unsolicitedMessages(replay),
     };
     const isUnsettled = replay?.ending?.outcome === 'stuck' && verdict !== 'violated';
