@@ -194,14 +194,17 @@ describe('in every execution a circuit breaker', () => {
     });
   });
 
-  test('admits a call repeatedly, whatever the service does with its probes', () => {
-    const { verdict, complete, fairness } = check(livenessSystem({}), { scope, maxStates: 60_000 });
+  test('with a watchdog admits a call repeatedly, whatever the service does with its probes', () => {
+    const { verdict, complete, fairness } = check(livenessSystem({ probe: constant(10_000) }), {
+      scope,
+      maxStates: 60_000,
+    });
     expect({ verdict, complete }).toEqual({ verdict: 'holds', complete: true });
     expect(fairness).toMatch(/weak for forced writes and choices; strong for each timer/);
   });
 
   test('without a watchdog need not: a lost probe keeps it half-open forever', () => {
-    const { verdict } = check(livenessSystem({ probe: null }), { scope, maxStates: 60_000 });
+    const { verdict } = check(livenessSystem({}), { scope, maxStates: 60_000 });
     expect(verdict).toBe('violated');
   });
 });
