@@ -34,7 +34,7 @@ export const sweptModules = {
       services: { work: service({ operations: { do: () => 1 }, time: exponential(10) }) },
       processes: ({ work }) => ({ api: handler(() => work.do(), { concurrency: 1000 }) }),
       scenarios: ({ rate }) => ({
-        steady: { description: rate + ' a second.', latency: constant(0), answerWithinMs: 50, workload: load('api', rate, 4000) },
+        steady: { description: rate + ' a second.', latency: constant(0), answerWithinMs: 50, workload: load('api', rate, 8000) },
       }),
     });`,
   /** One call in five fails. With the mode "fragile", a failed page violates a property; "broken" throws. */

@@ -52,13 +52,12 @@ test('a sweep over the workers of a queue agrees with the M/M/c formula', async 
 
 test('the highest rate agrees with the M/M/1 formula, to one step of the sweep', async () => {
   const { settings } = await sweep(
-    'rate.mts --set rate=15,30,45,60,75 --objective rate=highest "endToEnd.availability>=90%" --runs 5 --out rates',
+    'rate.mts --set rate=20,40,60,80 --objective rate=highest "endToEnd.availability>=90%" --runs 10 --out rates',
   );
   // Response times are exponential with the rate μ − λ, so 90 % are within t if λ ≤ μ − ln(10) / t.
   const limit = 100 - Math.log(10) / 0.05;
   const best = settings.find(({ standing }) => standing === 'best');
-  const highestStep = 15 * Math.floor(limit / 15);
-  expect([highestStep - 15, highestStep]).toContain(best?.parameters.rate);
+  expect(best?.parameters.rate).toBe(20 * Math.floor(limit / 20));
   // The description of one setting is not that of the sweep.
   expect(read('rates/index.html')).not.toContain('a second.');
 });

@@ -102,11 +102,7 @@ export class LocalClocks {
 
   #setOf(clocks: readonly Clock[]): ClockSet {
     const entry = clocks.reduce(
-      (trie, { id, min, max, hasWaited }) =>
-        trie
-          .at(id)
-          .at(min)
-          .at(hasWaited ? -max : max),
+      (trie, { id, min, max, hasWaited }) => trie.at(id).at(min).at(max).at(hasWaited),
       this.#sets,
     );
     entry.value ??= { clocks, changes: new Trie() };
