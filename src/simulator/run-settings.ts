@@ -3,6 +3,7 @@
 import { type Distribution, validateDistribution } from '../model/data/distribution.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue, validateOptionalList } from '../model/data/fields.ts';
+import { parameterValues } from '../model/data/parameters.ts';
 import type { Schedule } from '../model/situation/faults.ts';
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
@@ -62,8 +63,10 @@ export function scenarioOf(
 function scenarioFor(system: AnySystem, scenario: Scenario, given: object = {}): Scenario {
   const compute = computerOf(scenario);
   if (compute === undefined) return scenario;
+  // A copy of a system can have other defaults than the one that declared the scenario.
+  const defaults = parameterValues(system.parameters ?? {}, {}, system.name);
   const computeWith = (own?: object) =>
-    compute(configurationsOf(system, { ...own, ...given })[0] ?? {});
+    compute({ ...defaults, ...configurationsOf(system, { ...own, ...given })[0] });
   const first = computeWith();
   const { parameters } = first;
   return parameters === undefined ? first : { ...computeWith(parameters), parameters };

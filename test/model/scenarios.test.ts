@@ -60,6 +60,11 @@ test('a variant can keep such a scenario, replace it, or bring its own', () => {
   ]).toEqual([4, 1, 8]);
 });
 
+test('a copy of a system has its own defaults', () => {
+  const parameters = { ...design.parameters, count: integer(8, { min: 1, max: 20 }) };
+  expect(requestsOf({ ...design, parameters }, 'plain')).toBe(8);
+});
+
 test('a run file is simulated again with its own parameters', () => {
   const first = run(design, { seed: 1, parameters: { count: 6 }, trace: 'decisions' });
   expect(reproduce(design, runFileOf(first))?.digest).toBe(first.digest);
