@@ -43,7 +43,9 @@ test('a shop has the limit and the review of its guide', async () => {
   await followGuide(page, { cwd, exitCodes: [holds, holds] });
   const [table = 'no table'] =
     /^\| scenario .*?\n\n/ms.exec(readFileSync(join(root, page), 'utf8')) ?? [];
-  expect(readFileSync(join(cwd, 'review.md'), 'utf8').replaceAll('\u00a0', ' ')).toContain(table);
+  const review = readFileSync(join(cwd, 'review.md'), 'utf8').replaceAll('\u00a0', ' ');
+  expect(review).toContain(table);
+  expect(review).toContain('It has only the first requests');
 });
 
 test.runIf(hasTool('postgres') && hasTool('frameworks'))(

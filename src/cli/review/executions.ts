@@ -56,7 +56,9 @@ export function executionsOf(
         `A simulated run${settings && ` with ${settings}`} that violates nothing. `,
         shown.isSpaced
           ? 'Its requests are spread out in time, since no run of the default scenario succeeded.'
-          : code(runCommand(subject, shown.set, shown.seed, io)),
+          : shown.isShortened
+            ? 'It has only the first requests of the default scenario.'
+            : code(runCommand(subject, shown.set, shown.seed, io)),
       ])
     : [paragraph('None of the simulated runs ended in success.')];
   return {

@@ -17,6 +17,7 @@ import {
   type RequestMetrics,
   type RequestObservation,
 } from '../../simulator/metrics/requests.ts';
+import { scenarioOf } from '../../simulator/run-settings.ts';
 import { hdrHistograms } from '../../statistics/histogram.ts';
 import { asUserError, type NamedSystem } from '../arguments/system-argument.ts';
 import type { Settings } from './value-lists.ts';
@@ -28,7 +29,12 @@ export interface Sample {
   readonly violated: readonly number[];
   /** The workflows, end to end, and then the services. */
   readonly groups: readonly Group[];
-  readonly success?: { readonly file: RunFile; readonly seed: number; readonly isSpaced: boolean };
+  readonly success?: {
+    readonly file: RunFile;
+    readonly seed: number;
+    readonly isSpaced: boolean;
+    readonly isShortened: boolean;
+  };
   /** Why the design could not be run. */
   readonly error?: string;
 }
@@ -43,6 +49,10 @@ const maxRuns = 10;
 
 /** No further run starts after this many requests, so that a scenario with much load is run once. */
 const maxRequests = 2000;
+
+/** The trace of a run with more requests takes minutes, so the successful execution has only the first few of each loop. */
+const maxTracedRequests = 200;
+const shortenedRequests = 3;
 
 /** Executions that start far apart, or whose messages differ much in speed, rarely overlap. So even a race can succeed. */
 const otherTimings = [
@@ -83,12 +93,22 @@ function sample(system: AnySystem, parameters: Settings): Sample {
     results.push(run(system, { seed, parameters, trace: 'decisions', listener: { request } }));
   }
   const scoreOf = (result: Run) => successOf(system, result);
-  let best = results.filter(scoreOf).toSorted((a, b) => scoreOf(b) - scoreOf(a))[0];
+  const { workload } = scenarioOf(system, undefined, parameters)?.scenario ?? {};
+  const isShortened =
+    workload !== undefined &&
+    results.some(({ metrics }) => metrics.operations.arrived > maxTracedRequests);
+  const traced = {
+    parameters,
+    trace: 'decisions',
+    ...(isShortened && {
+      workload: workload.map((loop) => ({ ...loop, operations: shortenedRequests })),
+    }),
+  } as const;
+  const candidates = isShortened ? [run(system, { seed: 1, ...traced })] : results;
+  let best = candidates.filter(scoreOf).toSorted((a, b) => scoreOf(b) - scoreOf(a))[0];
   const isSpaced = best === undefined;
   for (const [at, timing] of otherTimings.entries())
-    best ??= [run(system, { seed: at + 1, parameters, trace: 'decisions', ...timing })].find(
-      scoreOf,
-    );
+    best ??= [run(system, { seed: at + 1, ...traced, ...timing })].find(scoreOf);
   return {
     runs: results.length,
     violated: results.flatMap(({ verdict }, at) => (verdict === 'violated' ? at + 1 : [])),
@@ -96,7 +116,7 @@ function sample(system: AnySystem, parameters: Settings): Sample {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, { counter, ...group }]) => ({ ...group, metrics: counter.metrics(0) })),
     ...(best && {
-      success: { file: runFileOf(best), seed: Number(best.seed), isSpaced },
+      success: { file: runFileOf(best), seed: Number(best.seed), isSpaced, isShortened },
     }),
   };
 }
