@@ -11,7 +11,7 @@ import {
   withPolicies,
   worker,
 } from 'counterpoint/designs';
-import { timeout } from 'counterpoint/patterns';
+import { circuitBreaker, type Policy, retry, timeout } from 'counterpoint/patterns';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sized } from '../sizes.ts';
@@ -145,5 +145,64 @@ describe('the end of a wait', () => {
       (await verify(oneToken(8000, { withinMs, timeouts }), { properties: ['in time'] })).verdict;
     expect(await verdictBy(early)).not.toBe('holds');
     expect(await verdictBy(late)).toBe('holds');
+  });
+});
+
+describe('a circuit breaker around idle polls', () => {
+  const breaker = circuitBreaker({ window: { kind: 'consecutive', failures: 2 } });
+
+  /** A job polls an empty queue four times, and returns the errors. */
+  const poller = (policies: readonly Policy[], scope: object = {}): AnySystem =>
+    defineDesign({
+      name: 'poller',
+      services: { inbox: queue<null>({ time: constant(5) }) },
+      scope: { crashes: 0, timeouts: 0, ...scope },
+      processes: ({ inbox }) => {
+        const receive = withPolicies(inbox.receive, policies);
+        return {
+          poller: job(function* () {
+            const errors: string[] = [];
+            while (errors.length < 4)
+              try {
+                yield* receive();
+              } catch (error) {
+                errors.push((error as { code: string }).code);
+              }
+            return errors.join();
+          }),
+        };
+      },
+      properties: ({ invariant }) => [
+        invariant('never open', ({ poller }) => !poller.output?.includes('breaker-open')),
+        invariant('not all empty', ({ poller }) => !/^(timeout,?){4}$/.test(poller.output ?? '')),
+      ],
+    });
+  const violatedIn = ({
+    properties,
+  }: {
+    properties: readonly { name: string; verdict: string }[];
+  }) =>
+    properties
+      .filter(({ verdict }) => verdict !== 'holds')
+      .map((one) => `${one.name} ${one.verdict}`);
+
+  test.each([
+    ['alone', [breaker], {}],
+    ['around a retry', [breaker, retry({ attempts: 2 })], {}],
+    ['with durations', [breaker], { callsWithinMs: 50, startsWithinMs: 0 }],
+  ])('stays closed %s, in a run and in a check', async (_, policies, scope) => {
+    const system = poller(policies, scope);
+    expect(violatedIn(run(system, { seed: 1 }))).toEqual(['not all empty violated']);
+    expect((await verify(system, { properties: ['never open'] })).verdict).toBe('holds');
+    expect((await verify(system, { properties: ['not all empty'] })).verdict).toBe('violated');
+  });
+
+  test('still opens if the queue does not answer', async () => {
+    const faults = [{ fault: 'crash', node: 'inbox', atMs: 500, forMs: 9000 }] as const;
+    expect(violatedIn(run(poller([breaker]), { seed: 1, faults }))).toEqual([
+      'never open violated',
+    ]);
+    const lossy = poller([breaker], { timeouts: 2 });
+    expect((await verify(lossy, { properties: ['never open'] })).verdict).toBe('violated');
   });
 });

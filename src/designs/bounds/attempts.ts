@@ -300,7 +300,10 @@ export class Attempts {
     const attempts = [...this.#open.values()].filter(
       ({ isAwaited, caller, call }) => isAwaited && caller === nodeOf(process) && call.key === key,
     );
-    const [last, waiting] = [attempts.at(-1), attempts.find((one) => this.#isWaiting(before, one))];
+    const last = attempts.at(-1);
+    const waiting = attempts.find(
+      (one) => this.#isWaiting(before, one) && !this.#requests.needsAnswer(process, one.callee),
+    );
     if (last === undefined) this.timeouts += Number(atUs === undefined);
     else if (last.isLost) this.#settleMissing(last);
     else if (waiting === undefined && this.#isUnavoidable(before, last, atUs)) {

@@ -9,6 +9,7 @@ import type { BulkheadContext } from '../../patterns/resilience/bulkhead.ts';
 import type { Call } from '../../patterns/services/messages.ts';
 import { serviceMsOf } from '../calls/service-times.ts';
 import { isOrchestrator, type Parts } from '../design.ts';
+import { hasLongPolls, policiesAroundDefault } from '../messages/default-timeout.ts';
 import { applyRequest, idempotencyKeyOf, storedResult, timersOf } from '../store.ts';
 import { deskOf } from '../trace/services.ts';
 
@@ -50,6 +51,16 @@ export function requestsOf(instance: Instance, parts: Parts) {
 
     isHandler: (node: string): boolean => handlerAt(node) !== undefined,
 
+    /** Whether this limit is that of a long poll inside a breaker, which counts it as a failure unless the service ends it. */
+    needsAnswer(limit: string, callee: string): boolean {
+      const service = services[callee];
+      const policies = policiesAroundDefault(parts, limit) ?? [];
+      return (
+        service !== undefined &&
+        hasLongPolls(service) &&
+        policies.some(({ kind }) => kind === 'circuit-breaker')
+      );
+    },
     /** Whether it is blocked at its service, or is queued or running at its handler. */
     isHeld(state: State, call: Call): boolean {
       const { name, service } = targetOf(call);

@@ -17,11 +17,16 @@ export const defaultTimeoutMs = 1000;
 export const defaultTimeout = timeout({ after: constant(defaultTimeoutMs) });
 
 /** Whether the process with this address is such a limit, or one of its timers. */
-export function isDefaultTimeout(parts: Parts, address: Address): boolean {
+export const isDefaultTimeout = (parts: Parts, address: Address): boolean =>
+  policiesAroundDefault(parts, address) !== undefined;
+
+/** The declared policies of its calls. Undefined for any other process. */
+export function policiesAroundDefault(parts: Parts, address: Address) {
   const [node = '', name = ''] = address.split('/');
   const [isLimit, stack = ''] = /^(?:(.+)-)?timeout(?:-limit)?$/.exec(name) ?? [];
-  if (!isLimit || isOrchestrator(parts, node)) return false;
-  return !parts.stacks[stack]?.policies.some(({ kind }) => kind === 'timeout');
+  if (!isLimit || isOrchestrator(parts, node)) return undefined;
+  const policies = parts.stacks[stack]?.policies ?? [];
+  return policies.some(({ kind }) => kind === 'timeout') ? undefined : policies;
 }
 
 /** A statement that waits for a lock of a database is not idle, and its client's timeout can cross the result. */

@@ -120,11 +120,11 @@ export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
       isUnknown: (args) => findCall(args) === undefined,
       isOfAnotherEpoch: (args) => !isCounted(args, findCall(args)),
       /**
-       * Whether the response is an error that is not in `on`. Such an error frees the permit and is not counted as a
-       * failure.
+       * Whether the response is an empty poll, or an error that is not in `on`. It frees the permit and is not counted
+       * as a failure.
        */
       isUnhandled: ({ event }) =>
-        event.type === 'failed' && !includesError(on, (event as Failed).error),
+        event.type === 'failed' && (event.isEmptyPoll === true || !includesError(on, event.error)),
       opensClosed: (args) =>
         (onSuccess || args.event.type === 'failed') &&
         exceedsThreshold(window, windowAfter(args), above),

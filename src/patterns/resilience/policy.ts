@@ -140,7 +140,10 @@ export function toFailedMessage(call: PendingCall, error: Rejection | string): F
 
 /** Converts a response from the layer below into the response to the original call. */
 export function responseOf(call: PendingCall, response: Reply | Failed): Reply | Failed {
-  if (response.type === 'failed') return toFailedMessage(call, response.error);
+  if (response.type === 'failed') {
+    const { error, isEmptyPoll } = response;
+    return { ...toFailedMessage(call, error), ...(isEmptyPoll && { isEmptyPoll }) };
+  }
   const { key, output, degraded } = response;
   const degradedField = degraded === undefined ? {} : { degraded };
   return { type: 'reply', key, output, ...degradedField, ...attemptOf(call) };

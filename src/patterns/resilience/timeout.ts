@@ -104,10 +104,11 @@ function timeoutMachine(
         // A call that was cancelled by the timeout fails with `timeout`. A response that arrives anyway is passed on.
         const isCancelConfirmed =
           call.isLate && response.type === 'failed' && response.error === 'cancelled';
-        return send(
-          call.from,
-          isCancelConfirmed ? toFailedMessage(call, 'timeout') : responseOf(call, response),
-        );
+        const late: Failed = {
+          ...toFailedMessage(call, 'timeout'),
+          ...(call.isLongPoll && { isEmptyPoll: true }),
+        };
+        return send(call.from, isCancelConfirmed ? late : responseOf(call, response));
       }),
       failLate: emit(({ context, event }) => {
         const call = findCall({ context, event }) as Limited;

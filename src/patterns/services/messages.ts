@@ -73,6 +73,8 @@ export interface Failed {
   /** A {@link Failure}, or the service's own reason for rejecting this input. */
   readonly error: string;
   readonly attempt?: string;
+  /** @internal Set on the `timeout` of a long poll that its service has ended, which is no failure of that service. */
+  readonly isEmptyPoll?: true;
 }
 
 /** Extracts the attempt id of a message, so that the response can echo it. */

@@ -135,12 +135,13 @@ export const hasManyStates = (window: Window): boolean =>
 function counted(
   breaker: ResolvedBreakerOptions,
   state: State,
-  { type, error }: CallEvent,
+  { type, error, isEmptyPoll }: CallEvent,
   isUnsure: boolean,
 ): State {
   if (type === 'call') return { ...state, inFlight: state.inFlight + 1 };
   const isFailure =
-    isUnsure || (error !== undefined && byOption(() => includesError(breaker.on, error)));
+    isUnsure ||
+    (error !== undefined && !isEmptyPoll && byOption(() => includesError(breaker.on, error)));
   const isResult = isFailure || (type === 'reply' && breaker.window.kind !== 'consecutive');
   return {
     ...state,

@@ -31,6 +31,7 @@ export interface CallEvent {
   readonly name: string;
   readonly key: string;
   readonly error?: string;
+  readonly isEmptyPoll?: true;
   /** For a failover: the operation that is called, or that is tried next. */
   readonly target?: string | undefined;
   /** Whether the policy passes on a failure that only its state keeps it from handling. */

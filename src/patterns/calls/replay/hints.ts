@@ -7,7 +7,7 @@ import type { Decision } from '../../../model/relation/decision.ts';
 import type { Failed, Reply } from '../../services/messages.ts';
 import type { PathStep } from '../engines/explicit/space.ts';
 import { type Actor, actorOf, type CallerModel, type CallModel } from '../model.ts';
-import { reachesService } from '../semantics/step.ts';
+import { isEmptyPoll, reachesService } from '../semantics/step.ts';
 import type { CallerEdge } from '../tables.ts';
 import { type Cut, isStartOf, type Move, type MoveKind } from './moves.ts';
 import { isLimit } from './policy-timers.ts';
@@ -243,6 +243,9 @@ function hintAtCaller(edge: CallerEdge): Hint | undefined {
   if (fateOf(result) === 'admitted') return undefined;
   const { delay } = edge.from;
   const hasTimer = delay === 'failure' || (delay === 'start' && caller.kind !== 'workflow');
+  // Only a breaker tells an empty poll from a call that its caller has given up.
+  if (isEmptyPoll(edge.step) && call?.policies.some(({ kind }) => kind === 'circuit-breaker'))
+    return { kind: 'timer', caller, isResend: false, endsPoll: true };
   switch (type) {
     case 'call':
     case 'respond':

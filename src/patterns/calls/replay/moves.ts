@@ -16,6 +16,8 @@ import { isQueue } from '../../../model/system/network.ts';
 import type { FullScope } from '../../../model/system/scope.ts';
 import { nodeAt, type State } from '../../../model/system/state.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
+import { isSameCall } from '../../resilience/policy.ts';
+import type { Cancel } from '../../services/messages.ts';
 import type { Actor, ServiceModel } from '../model.ts';
 import { changesPolicy } from './policy-timers.ts';
 
@@ -41,12 +43,14 @@ export interface Move {
   readonly effects: readonly (readonly Executed[])[];
 }
 
-/** Why a move ends early. */
+/** Where a move ends, if not after its internal decisions. */
 export interface Cut {
   /** Whether the request only reaches its service, which takes time to work on it. */
   readonly startsWork?: boolean;
   /** Whether the write of an outcome stays in progress, since a crash follows. */
   readonly leavesWrite?: boolean;
+  /** Whether the service ends a long poll, so that the move has all messages of that call. */
+  readonly endsPoll?: boolean;
 }
 
 /** The delays that stand for work, and decide nothing. */
@@ -182,6 +186,29 @@ export function messageMoves(
     return work ? settle(extend(move, work.decision)) : [move];
   }
 
+  /** The moves in which this limit expires after its call is reported as blocked, and the service's answer arrives. */
+  function endsOfPoll(state: State, limit: Decision, leavesWrite?: boolean): readonly Move[] {
+    const [cancel] = extend(empty(state), limit)
+      .effects.flat()
+      .flatMap((one) => (one.type === 'send' ? (one.envelope.message as Cancel) : []));
+    if (cancel?.type !== 'cancel') return [];
+    const deliver = (type: string) => (move: Move) => {
+      const next = enabledDecisions(instance, lastState(move), limits).find(
+        (one) =>
+          one.type === 'deliver' &&
+          !isDuplicate(one) &&
+          one.message.type === type &&
+          isSameCall(cancel, one.message as Cancel),
+      );
+      return next ? settle(extend(move, next), leavesWrite) : [move];
+    };
+    return deliver('call')(empty(state))
+      .flatMap(withWork)
+      .flatMap(deliver('blocked'))
+      .flatMap((move) => settle(extend(move, limit), leavesWrite))
+      .flatMap(deliver('failed'));
+  }
+
   /** The decisions with which a move can begin. */
   const openings = (state: State) =>
     enabledDecisions(instance, state, limits).flatMap((decision) => {
@@ -193,9 +220,10 @@ export function messageMoves(
   return {
     start: (state: State) => unlessClockMatters(() => settle(empty(state))),
     openings,
-    take(state: State, decision: Decision, { startsWork, leavesWrite }: Cut = {}) {
+    take(state: State, decision: Decision, { startsWork, leavesWrite, endsPoll }: Cut = {}) {
       return unlessClockMatters(() => {
         const moves = settle(extend(empty(state), decision), leavesWrite);
+        if (endsPoll) return [...moves, ...endsOfPoll(state, decision, leavesWrite)];
         const endsWork = isTimed && !startsWork && kindOf(state, decision) === 'request';
         return endsWork ? moves.flatMap(withWork) : moves;
       });

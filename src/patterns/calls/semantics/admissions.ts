@@ -17,7 +17,7 @@ import { conclude } from './conclusions.ts';
 import { hasUnlimitedAttempts, passUp, rejectionsOf } from './policies.ts';
 import { timeoutsInQueue } from './policy-steps.ts';
 import { callAt, routeWith, targetOf } from './routes.ts';
-import { abandons, advances, type CallerStep } from './step.ts';
+import { abandons, advances, type CallerStep, isEmptyPoll } from './step.ts';
 
 /** After so many rejections without a wait, the next takes time like a call. So no loop of them can stop the time. */
 const maxInstantRejections = 20;
@@ -211,7 +211,14 @@ function eventsOfCall(caller: CallerModel, open: OpenCall, step: CallerStep): re
     }
     if (error === undefined) return { type: 'reply', ...place };
     if (policy.kind === 'retry' && step.gate?.layer === layer) return { type: 'expire', ...place };
-    return { type: 'failed', ...place, error, givesUp: step.gaveUp?.includes(layer) === true };
+    const givesUp = step.gaveUp?.includes(layer) === true;
+    return {
+      type: 'failed',
+      ...place,
+      error,
+      givesUp,
+      ...(isEmptyPoll(step) && { isEmptyPoll: true }),
+    };
   });
 }
 

@@ -173,3 +173,10 @@ export function remainingAfter(caller: CallerModel, step: CallerStep) {
   const ended = advances(step) && caller.actorOf === undefined ? step.key : undefined;
   return [...calls, ...sleeps].filter(({ key }) => key !== ended);
 }
+
+/** Whether a service ends a long poll in this step. */
+export const isEmptyPoll = ({ type, whileBlocked, call, timeoutLayer }: CallerStep): boolean =>
+  type === 'timeout' &&
+  whileBlocked === true &&
+  call.isLongPoll === true &&
+  timeoutLayer === call.policies.length - 1;

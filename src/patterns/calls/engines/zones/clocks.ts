@@ -22,7 +22,7 @@ import {
 import { isHeldBack } from '../../semantics/handovers.ts';
 import { passUp } from '../../semantics/policies.ts';
 import { reroutes } from '../../semantics/routes.ts';
-import type { CallerStep } from '../../semantics/step.ts';
+import { type CallerStep, isEmptyPoll } from '../../semantics/step.ts';
 import { awaitsResendTimer, maxResends } from '../../semantics/timed-steps.ts';
 
 /** What a clock measures. */
@@ -177,9 +177,7 @@ const isLongPoll = ({ isLongPoll, policies }: Call, layer: number): boolean =>
 
 /** A service ends a long poll in this step, but its caller learns of that later. So the waits that begin can end this much later. */
 export const lagAfter = (step: CallerStep, { callsWithinMs }: Durations): number =>
-  step.type === 'timeout' && step.whileBlocked && isLongPoll(step.call, step.timeoutLayer)
-    ? callsWithinMs
-    : 0;
+  isEmptyPoll(step) ? callsWithinMs : 0;
 
 /** A handler works from the admission on. A later attempt can join one that is blocked, whose work is done. */
 function waitForWork({ call, route }: OpenCall, { callsWithinMs }: Durations): Wait {
