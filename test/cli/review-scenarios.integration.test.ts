@@ -5,6 +5,14 @@ import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
 const from = (file: string) => JSON.stringify(new URL(`../../dist/${file}`, import.meta.url).href);
 
+const load = (service: string, everyMs: string) => `{
+  latency: constant(1), forceLatency: constant(0),
+  workload: [{
+    loop: 'open', arrivals: { kind: 'constant', everyMs: ${everyMs} }, operations: 20,
+    mix: [{ operation: { type: 'REQUEST', service: '${service}' } }], fields: { call: { kind: 'serial' } },
+  }],
+}`;
+
 const folder = folderWith({
   'kitchen.mjs': `
     import { constant } from ${from('index.js')};
@@ -27,6 +35,19 @@ const folder = folderWith({
         broken: { ...load(200, 1000), faults: [{ fault: 'error', node: 'kitchen', atMs: 0, forMs: 900, probability: 1 }] },
       },
     });`,
+  /** One order in five is declined after 800 ms. */
+  'declined.mjs': `
+    import { constant } from ${from('index.js')};
+    import { defineDesign, reject, service, workflow } from ${from('designs/index.js')};
+    const server = (ms, run) => service({ operations: { run }, idempotent: true, time: constant(ms), concurrency: 10 });
+    export const system = defineDesign({
+      name: 'declined',
+      parameters: { everyMs: 100 },
+      services: { stock: server(20, () => 1), fraud: server(800, () => reject('declined')) },
+      resendAfter: constant(5000),
+      processes: ({ stock, fraud }) => ({ order: workflow((n) => n, (n) => (n % 5 ? stock : fraud).run()) }),
+      scenarios: ({ everyMs }) => ({ calm: ${load('order', 'everyMs')} }),
+    });`,
 });
 afterAll(() => folder.remove());
 
@@ -43,6 +64,15 @@ test('a review has a row for each named scenario, without figures after a violat
   );
   expect(text).toMatch(/\| broken \| no data \| no data .*broken: .*violates .{1,6}none fails/s);
   expect(text).toContain('--out review.md --scenario');
+});
+
+const reviewText = () => readFileSync(folder.file('review.md'), 'utf8').replaceAll('\u00a0', ' ');
+
+test('the percentiles of a review and of a sweep include the rejections that count as available', async () => {
+  await command('check declined.mjs --out review.md --scenario calm');
+  expect(reviewText()).toContain('| calm | 20 | 100 % | 24 ms | 804 ms |');
+  const { out } = await command('compare declined.mjs --set everyMs=100,200 --runs 2 --workers 1');
+  expect(out).toMatch(/p50 ms +p99 ms\n +100 .* 100 % .* 24 +804\n/);
 });
 
 test.each([

@@ -40,11 +40,23 @@ const heads: Readonly<Partial<Record<MetricName, string>>> = {
 function headOf(name: MetricName, shown: readonly string[]): string {
   if (name === 'availability' && shown.includes('endToEnd.availability')) return 'succeeded';
   if (name === 'errorRate' && shown.includes('endToEnd.errorRate')) return 'errors+rejected';
-  return heads[name] ?? name;
+  const plain = name.replace(/^endToEnd\./, '') as MetricName;
+  return (
+    heads[name] ??
+    (/^p(50|99)Ms$/.test(plain) && !shown.includes(plain) ? heads[plain] : undefined) ??
+    name
+  );
 }
 
 /** The columns that a narrow terminal omits, in this order, unless an objective names them. */
-const optionalColumns = ['p50Ms', 'runs', 'requests', 'errorRate', 'endToEnd.errorRate'];
+const optionalColumns = [
+  'p50Ms',
+  'endToEnd.p50Ms',
+  'runs',
+  'requests',
+  'errorRate',
+  'endToEnd.errorRate',
+];
 const maxRows = 40;
 
 export function sweepText(result: SweepResult, context: SweepContext, io: Io): string {

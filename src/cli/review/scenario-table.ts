@@ -48,6 +48,7 @@ export function scenarioBlocks(
     cell: ({ result }: Row) =>
       typeof result === 'string' || result.verdict === 'violated' ? 'no data' : of(result),
   });
+  const requestsOf = ({ metrics }: Run) => metrics.endToEnd ?? metrics.operations;
   const entry = (result: Run, label: string) =>
     incidentEntries(result).find(([own]) => own === label)?.[1];
   const periods = (result: Run) =>
@@ -57,11 +58,9 @@ export function scenarioBlocks(
   const columns = [
     { head: 'scenario', cell: ({ scenario }: Row) => scenario },
     figure('requests', ({ metrics }) => formatCount(metrics.operations.arrived)),
-    figure('availability', ({ metrics }) =>
-      shareText((metrics.endToEnd ?? metrics.operations).availability),
-    ),
+    figure('availability', (result) => shareText(requestsOf(result).availability)),
     ...(['p50', 'p99'] as const).map((name) =>
-      figure(name, ({ metrics }) => timeText(metrics.operations.latency.percentilesMs?.[name])),
+      figure(name, (result) => timeText(requestsOf(result).latency.percentilesMs?.[name])),
     ),
     ofLoad('incident', periods),
     ofLoad('bottleneck', (result) => entry(result, 'Busiest') || ''),

@@ -95,6 +95,7 @@ function measure(objectives: Objectives, parameters: Setting, runs: Runs): Measu
     ...metricNames,
     ...(runs[0]?.scopes ? outcomeMetrics : []),
     ...objectiveMetrics(objectives),
+    ...(runs[0]?.scopes ? (['endToEnd.p50Ms', 'endToEnd.p99Ms'] as const) : []),
   ];
   const intervals = names.map((name) => [name, intervalOf(metricOf(name), runs, confidence)]);
   const inertRuns = countInertRuns(runs.map(({ inert }) => inert));

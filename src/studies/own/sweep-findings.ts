@@ -21,6 +21,7 @@ import {
   countOf,
   estimateText,
   hasRejections,
+  leadingLatency,
   settingText,
   variedNames,
 } from './sweep-text.ts';
@@ -193,7 +194,7 @@ function moreRuns(result: SweepResult): string {
       .filter(({ metric, value }) => metricOf(metric).unit === 'share' && value > 0 && value < 1)
       // Wilson's interval needs z² requests for each one that may fail, and z² is about 15 in a large sweep.
       .map(({ relation, value }) => 15 / (relation === 'atLeast' ? 1 - value : value)),
-    ...[...objectiveMetrics(result), 'p99Ms' as const].map(
+    ...[...objectiveMetrics(result), leadingLatency(result, 'p99Ms')].map(
       (name) => minSections * metricOf(name).minObservations,
     ),
   ];
@@ -302,7 +303,7 @@ function limits(result: SweepResult): readonly SweepFinding[] {
       text: `The objective on ${strict} counts business rejections as errors. To leave them out, name endToEnd.${strict}.`,
     });
   findings.push(...hiddenCosts(result, strict !== undefined));
-  const [sparse] = [...objectiveMetrics(result), 'p99Ms' as const].filter(
+  const [sparse] = [...objectiveMetrics(result), leadingLatency(result, 'p99Ms')].filter(
     (name) =>
       metricOf(name).unit === 'ms' &&
       settings.some(

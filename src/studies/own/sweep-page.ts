@@ -28,6 +28,7 @@ import {
   hasRejections,
   intervalText,
   leading,
+  leadingLatency,
   numberText,
   objectivesText,
   settingText,
@@ -102,7 +103,7 @@ async function charts(result: SweepResult): Promise<readonly Block[]> {
   const order = new Set<MetricName>([
     leading(result, 'availability'),
     ...objectiveMetrics(result),
-    'p99Ms',
+    leadingLatency(result, 'p99Ms'),
     leading(result, 'errorRate'),
     'requests',
   ]);

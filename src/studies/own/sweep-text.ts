@@ -81,6 +81,10 @@ export function leading(result: SweepResult, name: 'availability' | 'errorRate')
   return hasRejections(result) || objectiveMetrics(result).includes(scoped) ? scoped : name;
 }
 
+/** The percentile of the responses that the leading availability counts. */
+export const leadingLatency = (result: SweepResult, name: 'p50Ms' | 'p99Ms'): MetricName =>
+  hasRejections(result) ? `endToEnd.${name}` : name;
+
 export const hasAborts = ({ settings }: Pick<SweepResult, 'settings'>): boolean =>
   settings.some(({ metrics }) => (metrics.abortRate?.value ?? 0) > 0);
 
@@ -95,8 +99,16 @@ export function shownMetrics(result: SweepResult): readonly MetricName[] {
     ...(hasAborts(result) ? (['abortRate'] as const) : []),
   ];
   const named = objectiveMetrics(result);
-  const shown = ['p50Ms', 'p99Ms', ...named, isDegraded && 'degradedRate'];
-  return [...new Set([...first, ...metricNames.filter((name) => shown.includes(name)), ...named])];
+  const latencies = [leadingLatency(result, 'p50Ms'), leadingLatency(result, 'p99Ms')];
+  const shown = [...latencies, ...named, isDegraded && 'degradedRate'];
+  return [
+    ...new Set([
+      ...first,
+      ...metricNames.filter((name) => shown.includes(name)),
+      ...latencies,
+      ...named,
+    ]),
+  ];
 }
 
 export const availabilityText = (result: SweepResult, answerWithinMs: number): string =>

@@ -6,7 +6,7 @@ import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import type { SettingResult, SweepResult } from '../../statistics/sweep/result.ts';
 import { channelOf } from '../series-chart.ts';
 import { axisOf, boundsOn, intervalNote, isAccepted, pointMark, pointOf } from './sweep-charts.ts';
-import { boundText, countOf, leading, notableSettings } from './sweep-text.ts';
+import { boundText, countOf, leading, leadingLatency, notableSettings } from './sweep-text.ts';
 
 const maxMarks = 12;
 
@@ -19,7 +19,9 @@ interface TradeOff {
 
 /** The axes are the metrics that the objectives name, if any. Undefined unless two settings have both values. */
 export function tradeOffChart(result: SweepResult): TradeOff | undefined {
-  const latency = objectiveMetrics(result).find((name) => metricOf(name).unit === 'ms') ?? 'p99Ms';
+  const latency =
+    objectiveMetrics(result).find((name) => metricOf(name).unit === 'ms') ??
+    leadingLatency(result, 'p99Ms');
   const availability =
     objectiveMetrics(result).find((name) => /^(endToEnd\.)?availability$/.test(name)) ??
     leading(result, 'availability');
