@@ -48,6 +48,24 @@ const folder = folderWith({
       processes: ({ stock, fraud }) => ({ order: workflow((n) => n, (n) => (n % 5 ? stock : fraud).run()) }),
       scenarios: ({ everyMs }) => ({ calm: ${load('order', 'everyMs')} }),
     });`,
+  /** A consumer needs 150 ms for each message. */
+  'mail.mjs': `
+    import { constant } from ${from('index.js')};
+    import { defineDesign, handler, queue, sleep, worker } from ${from('designs/index.js')};
+    export const system = defineDesign({
+      name: 'mail',
+      services: { inbox: queue({ visibilityMs: 60000 }) },
+      scope: { crashes: 0, timeouts: 0 },
+      processes: ({ inbox }) => ({
+        signUp: handler(() => inbox.send(null), { concurrency: 100 }),
+        mailer: worker(function* () {
+          const { id } = yield* inbox.receive();
+          yield* sleep(150);
+          yield* inbox.ack(id);
+        }),
+      }),
+      scenarios: { calm: ${load('signUp', '200')}, rush: ${load('signUp', '50')} },
+    });`,
 });
 afterAll(() => folder.remove());
 
@@ -73,6 +91,11 @@ test('the percentiles of a review and of a sweep include the rejections that cou
   expect(reviewText()).toContain('| calm | 20 | 100 % | 24 ms | 804 ms |');
   const { out } = await command('compare declined.mjs --set everyMs=100,200 --runs 2 --workers 1');
   expect(out).toMatch(/p50 ms +p99 ms\n +100 .* 100 % .* 24 +804\n/);
+});
+
+test('a queue is the bottleneck if its consumer falls behind', async () => {
+  await command('check mail.mjs --out review.md --scenario calm,rush');
+  expect(reviewText()).toMatch(/\| calm .*\| none \|\n\| rush .*\| the queue inbox, with a mean/);
 });
 
 test.each([

@@ -149,11 +149,14 @@ function bottlenecksText(figures: Figures): string {
   );
   const workers = matching(figures, /^services\.(.+)\.load\.utilisation$/).flatMap(
     ([name, share]) => {
-      const isMessageQueue = `services.${name}.backlog.left` in figures;
-      const queued = isMessageQueue ? 0 : (figures[`services.${name}.load.meanQueueLength`] ?? 0);
+      const queued = figures[`services.${name}.load.meanQueueLength`] ?? 0;
       const isLong = queued >= bottleneck.queueLength;
       if (share < bottleneck.utilisation && !isLong) return [];
-      const queue = isLong ? `, with a mean queue of ${formatCount(Math.round(queued))}` : '';
+      const length = formatCount(Math.round(queued));
+      // The length of a message queue includes the messages that wait for a consumer.
+      if (share < bottleneck.utilisation && `services.${name}.backlog.left` in figures)
+        return `the queue ${name}, with a mean length of ${length}`;
+      const queue = isLong ? `, with a mean queue of ${length}` : '';
       return `the workers of ${name}, ${percent(share)} busy${queue}`;
     },
   );
