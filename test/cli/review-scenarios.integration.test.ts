@@ -32,6 +32,7 @@ const folder = folderWith({
       scenarios: {
         calm: load(200, 1000),
         rush: load(20, 2000),
+        typo: { ...load(200, 1000), faults: [{ fault: 'crash', node: 'kitchn', atMs: 0, forMs: 900 }] },
         broken: { ...load(200, 1000), faults: [{ fault: 'error', node: 'kitchen', atMs: 0, forMs: 900, probability: 1 }] },
       },
     });`,
@@ -70,11 +71,17 @@ const folder = folderWith({
 afterAll(() => folder.remove());
 
 const command = (line: string) => counterpoint(splitArguments(line), { cwd: folder.path });
+const reviewText = () => readFileSync(folder.file('review.md'), 'utf8').replaceAll('\u00a0', ' ');
 
 test('a review has a row for each named scenario, without figures after a violation', async () => {
-  const { code } = await command('check kitchen.mjs --out review.md --scenario calm,rush,broken');
-  const text = readFileSync(folder.file('review.md'), 'utf8').replaceAll('\u00a0', ' ');
-  expect(code).toBe(0);
+  const { code, out } = await command(
+    'check kitchen.mjs --out review.md --scenario calm,rush --scenario broken',
+  );
+  const text = reviewText();
+  // The run has a fault that the proof leaves out, and its violation is the verdict.
+  expect(code).toBe(1);
+  expect(out).toMatch(/--seed 1 --scenario broken\n.*none fails +holds.*Verdict +violated/s);
+  expect(text).toMatch(/Verdict: \W*violated.* scenario broken/);
   expect(text).toContain('| calm | 5 | 100 % | 44 ms | 44 ms | none | none |');
   // Order n takes 44 + 20 (n − 1) ms, so 48 of 100 are within a second.
   expect(text).toMatch(
@@ -84,13 +91,11 @@ test('a review has a row for each named scenario, without figures after a violat
   expect(text).toContain('--out review.md --scenario');
 });
 
-const reviewText = () => readFileSync(folder.file('review.md'), 'utf8').replaceAll('\u00a0', ' ');
-
 test('the percentiles of a review and of a sweep include the rejections that count as available', async () => {
   await command('check declined.mjs --out review.md --scenario calm');
   expect(reviewText()).toContain('| calm | 20 | 100 % | 24 ms | 804 ms |');
   const { out } = await command('compare declined.mjs --set everyMs=100,200 --runs 2 --workers 1');
-  expect(out).toMatch(/p50 ms +p99 ms\n +100 .* 100 % .* 24 +804\n/);
+  expect(out).toMatch(/p50 ms +p99 ms\n +100 .* 100 % .* 24\.0 +804\n/);
 });
 
 test('a queue is the bottleneck if its consumer falls behind', async () => {
@@ -98,7 +103,16 @@ test('a queue is the bottleneck if its consumer falls behind', async () => {
   expect(reviewText()).toMatch(/\| calm .*\| none \|\n\| rush .*\| the queue inbox, with a mean/);
 });
 
+test.each(['calm,rush', 'broken --skip "none fails"'])(
+  '--scenario %s violates nothing',
+  async (options) => {
+    const { code } = await command(`check kitchen.mjs --out review.md --scenario ${options}`);
+    expect([code === 1, /Verdict: \W*violated/.test(reviewText())]).toEqual([false, false]);
+  },
+);
+
 test.each([
+  ['--out review.md --scenario calm,typo', 'the scenario "typo": '],
   ['--out review.md --scenario calm,rsh', 'did you mean "rush"?'],
   ['--scenario calm', 'add --out review.md'],
 ])('check %s is a usage error', async (options, message) => {

@@ -25,11 +25,12 @@ export async function checkTable(
   validate(subject, flags);
   const { out } = flags;
   if (out !== undefined) await assertWritable(out, io);
-  if (flags.scenario !== undefined)
-    (await import('../review/scenario-table.ts')).scenarioNames(subject, flags);
-  const guarantees = await checkGuarantees(subject, lists, flags, io);
+  const { runScenarios, withScenarios } = await import('../review/scenario-table.ts');
+  // The runs come first, so that an invalid scenario is reported before a long search.
+  const runs = runScenarios(subject, lists.variants, flags, io);
+  const guarantees = withScenarios(await checkGuarantees(subject, lists, flags, io), runs, flags);
   const written = { traces: await writeTraces(guarantees, flags.trace, io), review: out };
-  if (out !== undefined) await writeReview(out, { subject, guarantees, flags }, io);
+  if (out !== undefined) await writeReview(out, { subject, guarantees, runs, flags }, io);
   io.out(
     flags.json === true
       ? jsonDocument(guaranteesJson(guarantees, subject, written, io))

@@ -108,7 +108,12 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       '--out <file>',
       'write a review of the design, as .md with Mermaid diagrams or as .html',
     )
-    .option('--scenario <names>', 'with --out: a row of figures for each of these, as in calm,slow')
+    .option(
+      '--scenario <names>',
+      'with --out: a row of figures for each of these, as in calm,slow',
+      (names: string, previous?: string) =>
+        previous === undefined ? names : `${previous},${names}`,
+    )
     .addOption(compensationOption)
     .addOption(undoOption)
     .option('--story', 'print every step of the counterexample, not only its causes')

@@ -31,6 +31,12 @@ export interface Variant {
   readonly settings: Settings;
   readonly verdict: Verdict;
   readonly columns: readonly Column[];
+  /** The named scenarios whose runs violate a property. They can exceed the bounds of the columns. */
+  readonly violatedScenarios?: readonly {
+    readonly scenario: string;
+    readonly properties: readonly string[];
+    readonly command: string;
+  }[];
 }
 
 /** A violated property of a variant, in the first column that violates it. */

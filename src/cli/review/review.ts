@@ -22,12 +22,13 @@ import { collapsedList, executionsOf } from './executions.ts';
 import type { Guarantees } from './guarantees.ts';
 import { metricsBlocks } from './metrics.ts';
 import { sampleOf } from './samples.ts';
-import { scenarioBlocks, scenarioNames } from './scenario-table.ts';
+import { type ScenarioRun, scenarioBlocks } from './scenario-table.ts';
 import { type Cell, guaranteeTable, type Row, verdictClauses } from './table.ts';
 
 export interface Review {
   readonly subject: NamedSystem;
   readonly guarantees: Guarantees;
+  readonly runs: readonly ScenarioRun[];
   readonly flags: CheckArguments;
   /** The command that writes the review. */
   readonly command: string;
@@ -59,7 +60,7 @@ export async function reviewDocument(review: Review, io: Io): Promise<Document> 
       ...(system.description === undefined ? [] : [paragraph(system.description)]),
       heading('Guarantees'),
       ...guaranteeBlocks(guarantees),
-      ...scenarioBlocks(subject, scenarioNames(subject, flags), samples, io),
+      ...scenarioBlocks(subject, review.runs),
       heading('Who calls whom'),
       await callGraphFigure(system, guarantees, flags.set ?? {}, traces),
       ...(violations.length === 0 ? [] : [heading('Violations'), ...violations]),

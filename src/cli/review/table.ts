@@ -101,12 +101,15 @@ export function verdictClauses({ variants, scopes, properties }: Guarantees) {
       ),
     );
     const extent = wanted === 'holds' && isPartial ? ', as far as it was checked' : '';
+    const seen = own.flatMap(({ violatedScenarios = [] }) => violatedScenarios);
+    const scenarios = [...new Set(seen.map(({ scenario }) => scenario))].join(', and of ');
+    const runs = scenarios && `, as seen in a run of the scenario ${scenarios}`;
     return own.length === 0
       ? []
-      : { verdict: wanted, text: `${wanted}${labels && ` with ${labels}`}${extent}` };
+      : { verdict: wanted, text: `${wanted}${labels && ` with ${labels}`}${extent}${runs}` };
   });
   const isEmpty = variants.every(({ columns }) => columns.every((one) => !one.guarantees.size));
-  return isEmpty
+  return isEmpty && clauses[0]?.verdict !== 'violated'
     ? [{ verdict: 'unknown', text: 'unknown: no property was evaluated' } as const]
     : clauses;
 }

@@ -69,10 +69,17 @@ export function guaranteesText(
       remarksText(search.response, io, commandPrinter(subject, search.flags, search.response, io)),
     ].join('');
   });
+  const scenarios = guarantees.variants
+    .flatMap(({ violatedScenarios = [] }) => violatedScenarios)
+    .map(({ scenario, properties, command }) => {
+      const title = `Violated: "${properties.join('" and "')}" in the scenario ${scenario}, whose run can exceed the bounds of the table`;
+      return wrapText(title, io.width, 0, 2) + commandsText([['Reproduce', command]], io);
+    });
   const notes = [...unexercised, ...remarks];
   return sections(
     violations[0] && firstCounterexample(violations[0], subject, flags, io),
     ...commands,
+    ...scenarios,
     tableText(words, io),
     words.notes.map((note, at) => wrapText(`[${at + 1}] ${note}`, io.width, 0, 4)).join(''),
     notes.map((note) => wrapText(`Note: ${note}`, io.width, 0, 6)).join(''),
@@ -144,9 +151,10 @@ export function guaranteesJson(
   { review, traces }: Written,
   io: Io,
 ) {
-  const ofVariants = variants.map(({ settings, verdict, columns }) => ({
+  const ofVariants = variants.map(({ settings, verdict, columns, violatedScenarios }) => ({
     parameters: settings,
     verdict,
+    violatedScenarios,
     columns: columns.map(({ guarantees }, at) => ({
       requested: scopes[at] !== undefined,
       skipped: properties.filter((name) => !guarantees.has(name)),
