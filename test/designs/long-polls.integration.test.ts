@@ -206,3 +206,37 @@ describe('a circuit breaker around idle polls', () => {
     expect((await verify(lossy, { properties: ['never open'] })).verdict).toBe('violated');
   });
 });
+
+test('a worker that polls through a handler has the default limit, until it declares a longer one', () => {
+  const runWith = (policies: readonly Policy[]) => {
+    const system: AnySystem = defineDesign({
+      name: 'through',
+      services: { inbox: queue<null>({ visibilityMs: 60_000 }) },
+      processes({ inbox }) {
+        const next = handler(() => inbox.receive(), { concurrency: 10 });
+        const poll = withPolicies(next, policies);
+        const consumer = worker(function* () {
+          yield* inbox.ack((yield* poll()).id);
+        });
+        return { next, consumer, put: handler(() => inbox.send(null)) };
+      },
+    });
+    const { metrics, defaults = [] } = run(system, {
+      seed: 1,
+      latency: constant(50),
+      workload: [
+        {
+          loop: 'open',
+          arrivals: { kind: 'poisson', perSecond: 0.5 },
+          mix: [{ operation: { type: 'REQUEST', service: 'put' } }],
+          fields: { call: { kind: 'serial' } },
+          operations: 30,
+        },
+      ],
+    });
+    const isLost = (metrics.services?.inbox?.backlog?.peakAgeMs ?? 0) >= 60_000;
+    return { isLost, namesLimit: defaults.some(({ option, of }) => option === 'timeout' && !of) };
+  };
+  expect(runWith([])).toEqual({ isLost: true, namesLimit: true });
+  expect(runWith([timeout({ after: constant(5000) })]).isLost).toBe(false);
+});
