@@ -58,7 +58,11 @@ function linesOf(policies: readonly Policy[], faults: Schedule, lock = lease({ t
 test.each([
   [retry(), failing, /^The retry of a\.get has attempts: 3;.*backoff: .*ms: 100/],
   [retry({ backoff: { kind: 'exponential', ms: 5 } }), failing, /backoff\.capMs: 30000/],
-  [circuitBreaker(), failing, /open: 5000 ms; probe: none;.*failures: 5/],
+  [
+    circuitBreaker(),
+    failing,
+    /open: 5000 ms; probe: none;.*failures: 5.*onSuccess: false \(only a/,
+  ],
   [timeout({ after: constant(100) }), slow, /cancelLosers: true/],
   [bulkhead(), slow, /limit: 10; queue: 0/],
   [bulkhead({ queue: 20 }), slow, /has limit: 10\.$/],

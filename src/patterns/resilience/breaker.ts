@@ -59,7 +59,12 @@ export function circuitBreaker(options: BreakerOptions = {}): Policy {
   return {
     kind: 'circuit-breaker',
     options: resolved,
-    leftOut: leftOutOf(options, resolved, { on: 'the failures of the callee' }),
+    leftOut: leftOutOf(options, resolved, {
+      on: 'the failures of the callee',
+      above: 'false (reaching the threshold opens it)',
+      onSuccess: 'false (only a failure opens it)',
+      tagged: 'true (it ignores calls from before its last change of state)',
+    }),
     parts(layer) {
       const { open, probe, window } = resolved;
       const process = defineProcess({
