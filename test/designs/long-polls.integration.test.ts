@@ -173,8 +173,14 @@ describe('a circuit breaker around idle polls', () => {
         };
       },
       properties: ({ invariant }) => [
-        invariant('never open', ({ poller }) => !poller.output?.includes('breaker-open')),
-        invariant('not all empty', ({ poller }) => !/^(timeout,?){4}$/.test(poller.output ?? '')),
+        invariant(
+          'never open',
+          ({ poller }) => poller.status !== 'completed' || !poller.output.includes('breaker-open'),
+        ),
+        invariant(
+          'not all empty',
+          ({ poller }) => poller.status !== 'completed' || !/^(timeout,?){4}$/.test(poller.output),
+        ),
       ],
     });
   const violatedIn = ({

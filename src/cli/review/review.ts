@@ -28,7 +28,7 @@ import { type Cell, guaranteeTable, type Row, verdictClauses } from './table.ts'
 export interface Review {
   readonly subject: NamedSystem;
   readonly guarantees: Guarantees;
-  readonly runs: readonly ScenarioRun[];
+  readonly runs?: readonly ScenarioRun[];
   readonly flags: CheckArguments;
   /** The command that writes the review. */
   readonly command: string;
@@ -60,7 +60,7 @@ export async function reviewDocument(review: Review, io: Io): Promise<Document> 
       ...(system.description === undefined ? [] : [paragraph(system.description)]),
       heading('Guarantees'),
       ...guaranteeBlocks(guarantees),
-      ...scenarioBlocks(subject, review.runs),
+      ...scenarioBlocks(subject, review.runs ?? []),
       heading('Who calls whom'),
       await callGraphFigure(system, guarantees, flags.set ?? {}, traces),
       ...(violations.length === 0 ? [] : [heading('Violations'), ...violations]),
