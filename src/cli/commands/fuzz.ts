@@ -5,6 +5,7 @@
 import type { FuzzOptions, FuzzProgress, FuzzResult, Violation } from '../../fuzzing/index.ts';
 import { type RunFile, type Schedule, UserError } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
+import { wrapText } from '../../reports/text/layout.ts';
 import { trafficWarning } from '../../reports/text/traffic-warning.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
@@ -24,6 +25,7 @@ import {
   type SavedViolation,
   type ShownViolation,
 } from '../output/fuzz-output.ts';
+import { fuzzedScenario } from '../output/fuzzed-scenario.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import { propertyLocator } from '../output/property-locator.ts';
@@ -114,7 +116,7 @@ async function fuzzOptions(
 }
 
 async function runFuzzer(
-  request: Omit<CampaignRequest, 'workers' | 'progress'>,
+  request: Omit<CampaignRequest, 'workers' | 'started' | 'progress'>,
   { runs, workers, json = false }: FuzzArguments,
   io: Io,
 ): Promise<FuzzResult> {
@@ -128,8 +130,12 @@ async function runFuzzer(
         `${formatCount(completed)} of ${total}, ${progressBar(completed / of)}, ${pluralize(violations, 'violation')}, ${Math.round((seconds / completed) * (of - completed))} s left`,
     );
   };
+  const started = (): void => {
+    const scenario = fuzzedScenario(request.system, request.options);
+    if (scenario !== undefined && (!json || io.isLive)) io.err(wrapText(scenario, io.width));
+  };
   try {
-    return await runCampaign({ ...request, workers, progress }, io);
+    return await runCampaign({ ...request, workers, started, progress }, io);
   } finally {
     line.end();
   }

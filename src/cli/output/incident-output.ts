@@ -4,7 +4,7 @@ import { formatDuration, formatMeasured } from '../../model/data/format-duration
 import {
   type Caveats,
   describeCut,
-  describeDefault,
+  describeDefaults,
   describeSplitBrain,
   describeWaitingSteps,
 } from '../../model/system/caveats.ts';
@@ -132,9 +132,9 @@ export function caveatEntries(
 ): readonly Entry[] {
   return [
     ['Warning', splitBrain && describeSplitBrain(splitBrain, subject)],
-    ...defaults
-      .filter(({ option }) => option !== 'queueOrder' || verdict !== 'holds')
-      .map((one, at): Entry => [at === 0 ? 'Defaults' : '', describeDefault(one), 'item']),
+    ...describeDefaults(
+      defaults.filter(({ option }) => option !== 'queueOrder' || verdict !== 'holds'),
+    ).map((text, at): Entry => [at === 0 ? 'Defaults' : '', text, 'item']),
     ['Limits', cut && describeCut(cut, subject)],
     ['Waiting', waitingSteps && `At the end, ${describeWaitingSteps(waitingSteps)}.`],
   ];
@@ -149,11 +149,14 @@ function bottlenecksText(figures: Figures): string {
   );
   const workers = matching(figures, /^services\.(.+)\.load\.utilisation$/).flatMap(
     ([name, share]) => {
-      const isMessageQueue = `services.${name}.backlog.left` in figures;
-      const queued = isMessageQueue ? 0 : (figures[`services.${name}.load.meanQueueLength`] ?? 0);
+      const queued = figures[`services.${name}.load.meanQueueLength`] ?? 0;
       const isLong = queued >= bottleneck.queueLength;
       if (share < bottleneck.utilisation && !isLong) return [];
-      const queue = isLong ? `, with a mean queue of ${formatCount(Math.round(queued))}` : '';
+      const length = formatCount(Math.round(queued));
+      // The length of a message queue includes the messages that wait for a consumer.
+      if (share < bottleneck.utilisation && `services.${name}.backlog.left` in figures)
+        return `the queue ${name}, with a mean length of ${length}`;
+      const queue = isLong ? `, with a mean queue of ${length}` : '';
       return `the workers of ${name}, ${percent(share)} busy${queue}`;
     },
   );

@@ -106,7 +106,11 @@ function withStore(dispatcher: AnyStateMachine, service: NamedService): AnyState
             { guard: 'isParked', actions: 'joinParked' },
             ...(on.call ?? []),
           ],
-          cancel: [{ guard: 'isParked', actions: 'forgetParked' }, on.cancel].flat(),
+          // One copy of a request can be parked while another is still in the queue.
+          cancel: [
+            { guard: 'isParked', actions: ['forgetParked', 'forget', 'noteEmpty'] },
+            on.cancel,
+          ].flat(),
           FINISHED: [{ guard: 'isTimer', actions: 'fireTimer' }, ...(on.FINISHED ?? [])],
           CHOOSE: { actions: 'takeChoice' },
           ...(service.connectionUse && { reset: { actions: 'endSession' } }),
@@ -170,11 +174,12 @@ function storeRules(service: NamedService) {
     takeChoice: action<Choose>(({ event }, execution) => execution.choose(event.index)),
     joinParked: action<Received<Call>>(({ event }, execution) => {
       const sender = { from: event.from, ...attemptOf(event) };
-      execution.parked = execution.parked.map((call) =>
-        call.key !== event.key || callersOf(call).some((caller) => isSameCaller(caller, sender))
-          ? call
-          : { ...call, others: [...(call.others ?? []), sender] },
-      );
+      execution.parked = execution.parked.map((call) => {
+        if (call.key !== event.key || callersOf(call).some((one) => isSameCaller(one, sender)))
+          return call;
+        const joined = { ...call, others: [...(call.others ?? []), sender] };
+        return call.isReported ? execution.report(joined, [sender]) : joined;
+      });
     }),
     forgetParked: action<Received<Cancel>>(({ event }, execution) => {
       const { key, from, answered } = event;

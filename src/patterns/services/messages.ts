@@ -36,6 +36,13 @@ export interface Probe {
   readonly attempt?: string;
 }
 
+/** Tells a caller that its call waits in `block()`, so that it can end that wait as a long poll. */
+export interface Blocked {
+  readonly type: 'blocked';
+  readonly key: string;
+  readonly attempt?: string;
+}
+
 export interface Reply {
   readonly type: 'reply';
   readonly key: string;
@@ -66,6 +73,8 @@ export interface Failed {
   /** A {@link Failure}, or the service's own reason for rejecting this input. */
   readonly error: string;
   readonly attempt?: string;
+  /** @internal Set on the `timeout` of a long poll that its service has ended, which is no failure of that service. */
+  readonly isEmptyPoll?: true;
 }
 
 /** Extracts the attempt id of a message, so that the response can echo it. */

@@ -2,7 +2,7 @@
 
 import {
   describeCut,
-  describeDefault,
+  describeDefaults,
   describeSplitBrain,
   mergeCaveats,
 } from '../../model/system/caveats.ts';
@@ -21,6 +21,7 @@ import {
   countOf,
   estimateText,
   hasRejections,
+  leadingLatency,
   settingText,
   variedNames,
 } from './sweep-text.ts';
@@ -70,7 +71,7 @@ function caveats(result: SweepResult): readonly SweepFinding[] {
     const text = describeSplitBrain(splitBrain, `With ${namesOf(result, affected)}, a run`);
     findings.push({ label: 'Warning', tone: 'unknown', text });
   }
-  if (defaults) findings.push({ label: 'Defaults', text: defaults.map(describeDefault).join(' ') });
+  for (const text of describeDefaults(defaults ?? [])) findings.push({ label: 'Defaults', text });
   return findings;
 }
 
@@ -139,11 +140,11 @@ function answers(result: SweepResult): readonly SweepFinding[] {
   ) as [Measured[], Measured[], Measured[]];
   const findings: SweepFinding[] = [];
   if (winner !== undefined && result.confirmation !== undefined) {
-    const isConfirmed = result.confirmation.outcome === 'confirmed';
+    const isSound = ['confirmed', 'measured'].includes(result.confirmation.outcome);
     findings.push({
-      label: isConfirmed ? 'Best' : 'Selected',
-      ...(isConfirmed && { tone: 'holds' }),
-      text: `${nameOf(result, winner)}${figuresText(result, winner, ', with ')}.`,
+      label: isSound ? 'Best' : 'Selected',
+      ...(isSound && { tone: 'holds' }),
+      text: `${nameOf(result, winner)}${figuresText(result, winner, ', with ')}.${edgeText(result, winner)}`,
     });
     if (tied.length > 0)
       findings.push({
@@ -172,6 +173,17 @@ function answers(result: SweepResult): readonly SweepFinding[] {
   return findings;
 }
 
+/** If the goal is a parameter and its last value wins, the sweep has not found where the bounds end. */
+function edgeText({ goal, bounds, vary }: SweepResult, { parameters }: Measured): string {
+  const values = goal && vary[goal.name]?.map(Number);
+  if (goal === undefined || values === undefined || values.length < 2 || bounds.length === 0)
+    return '';
+  const edge = Math[goal.direction === 'highest' ? 'max' : 'min'](...values);
+  return parameters[goal.name] === edge
+    ? ` This is the ${goal.direction} ${goal.name} that was tried, so the limit may lie beyond it.`
+    : '';
+}
+
 /** Suggests enough runs to show each bound on a share if no request fails, and to give each percentile an interval. */
 function moreRuns(result: SweepResult): string {
   const { runs, bounds, settings } = result;
@@ -182,7 +194,7 @@ function moreRuns(result: SweepResult): string {
       .filter(({ metric, value }) => metricOf(metric).unit === 'share' && value > 0 && value < 1)
       // Wilson's interval needs z² requests for each one that may fail, and z² is about 15 in a large sweep.
       .map(({ relation, value }) => 15 / (relation === 'atLeast' ? 1 - value : value)),
-    ...[...objectiveMetrics(result), 'p99Ms' as const].map(
+    ...[...objectiveMetrics(result), leadingLatency(result, 'p99Ms')].map(
       (name) => minSections * metricOf(name).minObservations,
     ),
   ];
@@ -202,13 +214,14 @@ function confirmationFinding(result: SweepResult, confirmation: Confirmation): S
   const { outcome, runs, violations: violated } = confirmation;
   const seeds = `On ${countOf(runs, 'fresh seed')}`;
   const figures = figuresText(result, confirmation, ' it has ');
-  if (outcome === 'confirmed')
+  const text = `${seeds}${figures || ' it violates no property'}.`;
+  if (outcome === 'confirmed') return { label: 'Confirmed', tone: 'holds', text };
+  const label = result.bounds.length > 0 ? 'Not confirmed' : 'Fresh seeds';
+  if (outcome === 'measured')
     return {
-      label: 'Confirmed',
-      tone: 'holds',
-      text: `${seeds}${figures || ' it violates no property'}.`,
+      label,
+      text: figures ? `${text} Quote this figure, since the selection favours luck.` : text,
     };
-  const label = 'Not confirmed';
   if (violated.length > 0)
     return { label, tone: 'violated', text: `${seeds} it violates a property. Do not use it.` };
   const boundsThat = (verdict: string): string =>
@@ -290,7 +303,7 @@ function limits(result: SweepResult): readonly SweepFinding[] {
       text: `The objective on ${strict} counts business rejections as errors. To leave them out, name endToEnd.${strict}.`,
     });
   findings.push(...hiddenCosts(result, strict !== undefined));
-  const [sparse] = [...objectiveMetrics(result), 'p99Ms' as const].filter(
+  const [sparse] = [...objectiveMetrics(result), leadingLatency(result, 'p99Ms')].filter(
     (name) =>
       metricOf(name).unit === 'ms' &&
       settings.some(
