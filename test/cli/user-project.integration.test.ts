@@ -97,7 +97,7 @@ test('an exception shows the steps before it, and fuzz saves them', () => {
   expect(command('fuzz throws.js --runs 20').status).toBe(1);
   expect(command('replay violations/refund-error-1.jsonl --story')).toMatchObject({
     status: 3,
-    stdout: expect.stringContaining('bank.charge()'),
+    stdout: expect.stringMatching(/step\s+that\s+threw/),
   });
   expect(command('run throws.js --seed 1 --runs 3').stdout).toContain('order: bank.charge()');
 });

@@ -5,9 +5,11 @@ import {
   type AnySystem,
   defineProcess,
   defineSystem,
+  integer,
   invariant,
   mark,
   replay,
+  replicate,
   type Schedule,
   send,
   variant,
@@ -475,6 +477,18 @@ describe('a refusal names what to add', () => {
   test.each<[RegExp, AnySystem, Settings?, More?]>([
     [/`operations`/, quorums({ GET: 1, PUT: 1, clients: [] })],
     [/PUT gets no response.*mark\('returned'\)/, systemOf({}, { on: { PUT: ask('s') } })],
+    [
+      /GET for request 0, but PUT for request 1.*a mix/,
+      declaring(quorums({ GET: 1, PUT: 3 }), {
+        operation: (nth) => ({ type: nth === 0 ? 'GET' : 'PUT' }),
+      }),
+    ],
+    [
+      /warm-up could set off.*atMs/,
+      singleServer(),
+      {},
+      { faults: [{ fault: 'crash', node: 's1', point: { moment: 'after', nth: 1, any: 'send' } }] },
+    ],
     [/add SET to the mix/, primaryCopy('a'), {}, { workload: reading(50) }],
     [/c1 and c2 .*benchmark\.sites/, systemOf({}, { on: { PUT: ask('c2') } })],
     [/takes DELETE before/, overlapping],
@@ -502,5 +516,51 @@ describe('a refusal names what to add', () => {
     expect(resultOf(system).measurement).toEqual({
       reason: expect.stringMatching(/one seed in 50/),
     });
+  });
+});
+
+describe('the order of the requests affects no figure', () => {
+  const types = {} as { events: AnyEventObject };
+  const answer = emit(({ event }) => send(Object(event).from, { type: 'DONE' }));
+  const client = createMachine({
+    types,
+    initial: 'idle',
+    states: {
+      idle: {
+        on: {
+          PUT: {
+            target: 'waiting',
+            actions: emit(({ event }) => send(`s${event.shard}`, { type: 'STORE' })),
+          },
+        },
+      },
+      waiting: { on: { DONE: { target: 'idle', actions: emit(mark('returned')) } } },
+    },
+  });
+  const shards = defineSystem({
+    name: 'shards',
+    parameters: { clients: integer(1, { min: 1, max: 100 }) },
+    nodes: ({ clients }) => ({
+      ...replicate('s', 3, () =>
+        defineProcess({ machine: createMachine({ on: { STORE: { actions: answer } } }) }),
+      ),
+      ...replicate('c', clients, () =>
+        defineProcess({ machine: client, operations: [{ type: 'PUT', shard: 1 }] }),
+      ),
+    }),
+    benchmark: { operation: (nth) => ({ type: 'PUT', shard: 1 + (nth % 3) }) },
+  });
+
+  test('a key that follows the number of its request is remote two times in three', () => {
+    const { messages } = rowOf('shards', shards, { ...fixed, clientsAt: 'all' }).figures;
+    expect(Math.abs(numberOf(messages) - 4 / 3)).toBeLessThan(0.25);
+  });
+
+  test('the warm-up leaves no backlog at a slow server', () => {
+    // The M/D/1 queue is at 80 % load in both, so its latency scales with the time of an fsync.
+    const p50Of = (fsyncMs: number) =>
+      rowOf('queue', singleServer(), { fsyncMs, perSecond: 800 / fsyncMs, clientsAt: 'first' })
+        .figures.p50Ms;
+    expect(numberOf(p50Of(200)) / numberOf(p50Of(2))).toBeCloseTo(100, -1);
   });
 });

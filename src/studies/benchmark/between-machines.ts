@@ -1,4 +1,5 @@
 /** The loss and the faults of a latency run. They count from its first measured arrival, and act between machines. */
+import { UserError } from '../../model/data/errors.ts';
 import { shuffled } from '../../model/data/random-choice.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault, LinkList, Schedule } from '../../model/situation/faults.ts';
@@ -20,6 +21,12 @@ export function addedFaults(testbed: Testbed, run: Scheduled, draws: string): Sc
   const probability = deployment.lossPercent / 100;
   const loss: Schedule = probability > 0 ? [{ fault: 'loss', probability }] : [];
   const given = typeof faults === 'string' ? presetFaults(testbed, faults, draws) : faults;
+  const triggered = given.find(isTriggered);
+  if (triggered && !experiment.isOnce)
+    throw new UserError(
+      `the warm-up could set off the fault ${JSON.stringify(triggered)}; give it an atMs instead`,
+      'invalid-system',
+    );
   const delayed = (fault: Fault): Fault =>
     isTriggered(fault) ? fault : { ...fault, atMs: roundedMs(run.fromMs + (fault.atMs ?? 0)) };
   return [...loss, ...validateSchedule(instance, given)]

@@ -13,7 +13,8 @@ export const listOf = (items: Iterable<string>): string =>
 export function situationOf(data: BenchmarkData<FigureRow>): string {
   const { deployment, rates, seed, faults, workload, rows } = data;
   const { clientsAt, timeoutMs } = deployment;
-  const load = rates.some((rate) => rate > 0)
+  const isLoaded = rates.some((rate) => rate > 0);
+  const load = isLoaded
     ? `${listOf(rates.map(String))} requests per second`
     : rows.some((row) => isMeasured(row) && !row.isOnce)
       ? `requests about ${formatDuration(timeoutMs)} apart`
@@ -25,7 +26,8 @@ export function situationOf(data: BenchmarkData<FigureRow>): string {
   return [
     `${describeDeployment(deployment, load)}, seed ${seed}.`,
     `Clients are ${placeOf(clientsAt)} (clientsAt=${clientsAt}).`,
-    ...(rates.length > 1 ? [`Figures without a rate are those at ${rates[0]}/s.`] : []),
+    ...(isLoaded ? ['Idle costs and outages are measured without load.'] : []),
+    ...(rates.length > 1 ? [`Other figures without a rate are those at ${rates[0]}/s.`] : []),
     ...(added.length > 0 ? [`The latency runs have ${listOf(added)}.`] : []),
   ].join(' ');
 }

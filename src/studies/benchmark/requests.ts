@@ -102,6 +102,12 @@ export function requestMaker(seed: string, firstNth = 0): (caller: Caller, kind:
     const template = { operation: {} as Operation, weight: 1, fields };
     const drawn = drawOperation([template], caller.address, 'requests', streams)(serial);
     const operations = operation ? [operation(nth)].flat() : types.map(declared);
+    const made = operations.map((one) => one?.type).join('+');
+    if (made !== types.join('+'))
+      throw new UserError(
+        `benchmark.operation gives ${types.join('+')} for request 0, but ${made || 'nothing'} for request ${nth}; keep its types, and give --workload a mix`,
+        'invalid-system',
+      );
     return { caller, operations: operations.map((one) => withNewCall({ ...one, ...drawn })) };
   };
 }

@@ -1,5 +1,5 @@
 /** When the requests of a run arrive, and at which callers: the warm-up, and the measured ones. */
-import { pick, pickWeighted } from '../../model/data/random-choice.ts';
+import { pick, pickWeighted, shuffled } from '../../model/data/random-choice.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { slowRoundMs } from '../protocols/deployment.ts';
 import { patienceMsOf, startUpMsOf } from './experiment.ts';
@@ -20,7 +20,7 @@ export interface Arrivals {
   /** The measured requests. */
   readonly count: number;
   readonly perSecond?: number;
-  /** If given, the groups are asked in order from this one on, and not by a draw. */
+  /** If given, the groups are asked equally often, counted from this one on. */
   readonly firstGroup?: number;
 }
 
@@ -53,10 +53,12 @@ export function scheduleOf(testbed: Testbed, run: number, arrivals: Arrivals): S
   const warmUp = (isOnce ? [] : choices).flatMap(({ kind, callers }) =>
     callers.map((caller) => make(caller, kind)),
   );
-  const { requests, endMs } = warmUpOf(testbed, warmUp);
+  const { requests, endMs } = warmUpOf(testbed, warmUp, perSecond);
   const unmeasured = requests.length + early;
 
   const idleGapMs = (): number => deployment.timeoutMs * (0.5 + gaps());
+  // A key may follow the number of its request, so the groups must not.
+  const turns = firstGroup === undefined ? [] : shuffled([...Array(count).keys()], groupDraws);
   const lastTurns = new Map<Caller, number>();
   let atMs = comesAtStart ? 0 : endMs + idleGapMs();
   for (let at = 0; at < early + count; at++) {
@@ -64,7 +66,7 @@ export function scheduleOf(testbed: Testbed, run: number, arrivals: Arrivals): S
     const group =
       firstGroup === undefined
         ? pick(groups, groupDraws)
-        : (groups[(firstGroup + at) % groups.length] as Caller[]);
+        : (groups[(firstGroup + (turns[at] as number)) % groups.length] as Caller[]);
     const lastTurnOf = (caller: Caller): number => lastTurns.get(caller) ?? -1;
     const caller = group.reduce((a, b) => (lastTurnOf(b) < lastTurnOf(a) ? b : a));
     lastTurns.set(caller, at);
@@ -88,10 +90,10 @@ export function scheduleOf(testbed: Testbed, run: number, arrivals: Arrivals): S
 export const drawsOf = ({ experiment }: Testbed, run: number): string =>
   `${experiment.seed}/${run + 1}`;
 
-/** After the start-up, the requests come three slow round trips apart. */
-export function warmUpOf({ experiment }: Testbed, untimed: readonly Request[]) {
-  const timeOf = (at: number): number =>
-    roundedMs(startUpMsOf(experiment) + 3 * at * slowRoundMs(experiment.deployment));
+/** After the start-up, the requests come three slow round trips apart. They never exceed the rate, which would leave a backlog. */
+export function warmUpOf({ experiment }: Testbed, untimed: readonly Request[], perSecond = 0) {
+  const gapMs = Math.max(3 * slowRoundMs(experiment.deployment), perSecond && 1000 / perSecond);
+  const timeOf = (at: number): number => roundedMs(startUpMsOf(experiment) + at * gapMs);
   const requests = untimed.map((request, at) => ({ ...request, atMs: timeOf(at) }));
   return { requests, endMs: timeOf(requests.length) };
 }
