@@ -1,6 +1,6 @@
 /** The sentences of docs/compare-experiment.md that no law covers. Expected values are formulas. */
 import { describe, expect, test } from 'vitest';
-import { type AnyEventObject, createMachine, emit } from 'xstate';
+import { type AnyEventObject, assign, createMachine, emit, setup } from 'xstate';
 import {
   type AnySystem,
   defineProcess,
@@ -537,19 +537,44 @@ describe('the order of the requests affects no figure', () => {
       waiting: { on: { DONE: { target: 'idle', actions: emit(mark('returned')) } } },
     },
   });
-  const shards = defineSystem({
-    name: 'shards',
-    parameters: { clients: integer(1, { min: 1, max: 100 }) },
-    nodes: ({ clients }) => ({
-      ...replicate('s', 3, () =>
-        defineProcess({ machine: createMachine({ on: { STORE: { actions: answer } } }) }),
-      ),
-      ...replicate('c', clients, () =>
-        defineProcess({ machine: client, operations: [{ type: 'PUT', shard: 1 }] }),
-      ),
-    }),
-    benchmark: { operation: (nth) => ({ type: 'PUT', shard: 1 + (nth % 3) }) },
-  });
+  const systemOf = (count: number, server: Parameters<typeof defineProcess>[0]) =>
+    defineSystem({
+      name: 'shards',
+      parameters: { clients: integer(1, { min: 1, max: 100 }) },
+      nodes: ({ clients }) => ({
+        ...replicate('s', count, () => defineProcess(server)),
+        ...replicate('c', clients, () =>
+          defineProcess({ machine: client, operations: [{ type: 'PUT', shard: 1 }] }),
+        ),
+      }),
+      benchmark: { operation: (nth) => ({ type: 'PUT', shard: 1 + (nth % count) }) },
+    });
+  const shards = systemOf(3, { machine: createMachine({ on: { STORE: { actions: answer } } }) });
+  const queueOf = (service: number) => {
+    const machine = setup({
+      types: { ...types, context: {} as { queue: string[] } },
+      delays: { service },
+    }).createMachine({
+      context: { queue: [] },
+      initial: 'idle',
+      on: {
+        STORE: {
+          actions: assign(({ context, event }) => ({ queue: [...context.queue, event.from] })),
+        },
+      },
+      states: {
+        idle: { always: { guard: ({ context }) => context.queue.length > 0, target: 'working' } },
+        working: {
+          exit: [
+            emit(({ context }) => send(context.queue[0] ?? '', { type: 'DONE' })),
+            assign(({ context }) => ({ queue: context.queue.slice(1) })),
+          ],
+          after: { service: 'idle' },
+        },
+      },
+    });
+    return systemOf(1, { machine, work: ['service'] });
+  };
 
   test('a key that follows the number of its request is remote two times in three', () => {
     const { messages } = rowOf('shards', shards, { ...fixed, clientsAt: 'all' }).figures;
@@ -557,10 +582,9 @@ describe('the order of the requests affects no figure', () => {
   });
 
   test('the warm-up leaves no backlog at a slow server', () => {
-    // The M/D/1 queue is at 80 % load in both, so its latency scales with the time of an fsync.
-    const p50Of = (fsyncMs: number) =>
-      rowOf('queue', singleServer(), { fsyncMs, perSecond: 800 / fsyncMs, clientsAt: 'first' })
-        .figures.p50Ms;
-    expect(numberOf(p50Of(200)) / numberOf(p50Of(2))).toBeCloseTo(100, -1);
+    // The M/D/1 queue is at 80 % load in both, so its latency scales with the time of service.
+    const p50At = (serviceMs: number) =>
+      p50Of(queueOf(serviceMs), { perSecond: 800 / serviceMs, clientsAt: 'first' });
+    expect(p50At(200) / p50At(2)).toBeCloseTo(100, -1);
   });
 });
