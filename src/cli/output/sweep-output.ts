@@ -43,7 +43,9 @@ function headOf(name: MetricName, shown: readonly string[]): string {
   const plain = name.replace(/^endToEnd\./, '') as MetricName;
   return (
     heads[name] ??
-    (/^p(50|99)Ms$/.test(plain) && !shown.includes(plain) ? heads[plain] : undefined) ??
+    (/^p(50|99)Ms$/.test(plain) && !shown.includes('p50Ms') && !shown.includes('p99Ms')
+      ? heads[plain]
+      : undefined) ??
     name
   );
 }
