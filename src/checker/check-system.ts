@@ -120,7 +120,7 @@ function checkInMode(
   }
 }
 
-function resultOf(
+export function resultOf(
   { config, options, symmetry }: SystemSearch,
   { space, result, isReduced: reduced }: SearchedSystem,
   lostContexts: readonly LostContext[],

@@ -54,7 +54,7 @@ export function violationOnDeclaredNetwork(
 }
 
 /** The same decisions without duplicates, with the fewest further steps that only send. Undefined if none are found. */
-function withRetransmissions(
+export function withRetransmissions(
   { instance, scope }: CheckConfig,
   decisions: readonly Decision[],
   start: number,

@@ -37,7 +37,12 @@ export function withFewerFaults(
   const provesSafety = last?.verdict === 'holds' && isDeclared && coversCopies(last, result);
   if (last?.verdict === 'violated' || (provesSafety && coversAll))
     return { result: last, stage: stages.length - 1, stages };
-  return { result: provesSafety ? withSafetyProved(result, last) : result, stages };
+  const proved = provesSafety ? withSafetyProved(result, last) : result;
+  return {
+    result: proved,
+    ...(proved.verdict === 'holds' && { stage: stages.length - 1 }),
+    stages,
+  };
 }
 
 /** A dead end with fewer faults is none in the declared scope if a further fault, such as a restart, leads out of it. */
@@ -91,6 +96,7 @@ function fallbackStages(
       (one) => one.kind === 'reachable' || (changesFairness && isTemporal(one)),
     ),
     ...config.inapplicable,
+    ...properties.filter((one) => one.fromEmptiedStates && one.verdict === 'holds'),
   ].map(({ name }) => name);
   const smallerStages = Array.from(
     { length: crashes + Math.min(1, disabledFaults.length) },

@@ -50,6 +50,7 @@ export function withFuzzing(system: AnySystem, evidence: Evidence, searcher: Sea
   const outcome = campaign && withBudget(mayContinue, () => campaign(maxSteps, mayContinue));
   if (outcome === undefined) return evidence;
   const { violated, note, suspected = [], ...fuzzing } = outcome;
+  if (violated !== undefined && isProved(result, violated.name)) return evidence;
   const noted = (plain: CheckResult) =>
     note === undefined ? plain : withNote(plain, 'fuzzing', note);
   if (violated === undefined) {
@@ -65,6 +66,16 @@ export function withFuzzing(system: AnySystem, evidence: Evidence, searcher: Sea
     result: noted(withViolated({ ...searched, scope: config.scope }, violated)),
     fuzzing: { ...fuzzing, violated: violated.name },
   };
+}
+
+/** A stuck run can count although a longer way to its goal is not excluded. A proof has found that way. */
+function isProved({ properties }: CheckResult, failure: string): boolean {
+  const claims = properties.filter(({ name, kind }) =>
+    failure === stuckFailure ? !isSafety(kind) : name === failure,
+  );
+  return (
+    claims.length > 0 && claims.every((one) => one.fromEmptiedStates && one.verdict === 'holds')
+  );
 }
 
 /**

@@ -30,6 +30,7 @@ import type { Steps } from './steps.ts';
  * - `unconfirmed`: a simulated run suggests a violation, but is too long to confirm it.
  * - `service time`: a timeout is shorter than the time of its service, which a search without durations ignores.
  * - `copies`: its counterexample rests on a message that only the check's limit on copies has dropped.
+ * - `no way found`: from one state without its messages, a bounded search neither reached the goal nor finished.
  */
 export type UnknownReason =
   | 'unfinished'
@@ -40,7 +41,8 @@ export type UnknownReason =
   | 'approximation'
   | 'unconfirmed'
   | 'service time'
-  | 'copies';
+  | 'copies'
+  | 'no way found';
 
 export type VerdictWithWitness<L> = PropertyVerdict & {
   readonly reason?: UnknownReason;

@@ -135,10 +135,19 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     return this.#beginIn(state, start, onState);
   }
 
-  #beginIn(state: State, start: number, onState: (index: number) => void): number {
+  /** The index of a state within the bounds, which is added if it is new. Not for timed timing or symmetry. */
+  enter(state: State): number {
+    this.#write(state);
+    const added = this.#rows.add();
+    return added < 0 ? -1 - added : added;
+  }
+
+  #write(state: State): void {
     const rows = this.#rows;
-    const { cuts, digits, delivered, times, ages } = this.columns;
+    const { cuts, digits, delivered, links } = this.columns;
     rows.reset();
+    // After an expansion, `reset` restores the row that was expanded, with its messages.
+    for (const { column } of links) rows.set(column, 0);
     for (const [index, node] of state.nodes.entries())
       rows.set(index, this.moves.numberOfNode(index, node));
     rows.set(this.columns.faults, digits.numberOf(state.faults, this.#startingPoint?.firings));
@@ -155,6 +164,12 @@ export class SystemSpace implements Space<Decisions, Cursor> {
       const { column, contents } = this.columns.linkOf(first);
       rows.set(column, contents.intern(envelopes.map((envelope) => contents.messageOf(envelope))));
     }
+  }
+
+  #beginIn(state: State, start: number, onState: (index: number) => void): number {
+    const rows = this.#rows;
+    const { times, ages } = this.columns;
+    this.#write(state);
     let generated = 0;
     for (const initialAges of times?.first(state.nodes) ?? [[]]) {
       for (const [node, age] of initialAges.entries()) rows.set(ages + node, age);

@@ -12,6 +12,7 @@ import { parameterValues } from '../../model/data/parameters.ts';
 import { splitEngineParameters } from '../../model/system/engine-parameters.ts';
 import { designBounds } from '../../model/system/scope.ts';
 import { stageSummary } from '../../reports/verdict/stages.ts';
+import type { StageResult } from '../../verify/index.ts';
 import {
   type CheckRequest,
   type CheckResponse,
@@ -42,6 +43,11 @@ export async function runCheck(
     return { ...parameterValues(system.parameters ?? {}, others, system.name), ...values };
   });
   const show = (progress: Progress): void => line.show(() => statusOf(progress, seconds()));
+  // A terminal overwrites its status line, so a long check prints each result above it.
+  const onStage = (stage: StageResult): void => {
+    const text = stageSummary(stage);
+    line.show(() => (io.isLive && seconds() > 1 ? { text: '', results: [text] } : text), true);
+  };
   try {
     const divided = dividedSearchOf(subject, request.options);
     if (divided !== undefined) {
@@ -66,7 +72,7 @@ export async function runCheck(
         subject,
         ...(io.hasThreads && {
           threads: threadsFor(request),
-          onStage: (stage) => line.show(() => stageSummary(stage), true),
+          onStage,
         }),
       }).finally(unsubscribe);
       const memoryLimit = memory.reached;

@@ -140,6 +140,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     (isVerbose || (restsOnFairness(result) && !result.calls?.isDesign));
   const verboseNotes = [
     ...undecidedNote(result, details),
+    ...emptiedStatesNote(result, width),
     ...keyOrderNote(response, details),
     ...copyLimitNote(result, width),
   ];
@@ -245,6 +246,12 @@ function undecidedNote(
   const budget = 10 ** Math.max(4, Math.ceil(Math.log10(distinct)) + 1);
   const advice = `To check ${propertyPhrase} still unknown, fix this violation first, or add --counterexamples 2 --max-states ${budget}.`;
   return ['\n', wrapText(advice, io.width)];
+}
+
+function emptiedStatesNote({ whyNoEmptiedStates }: CheckResult, width: number): readonly string[] {
+  if (whyNoEmptiedStates === undefined) return [];
+  const note = `Always-possible properties were not judged from emptied states, because ${whyNoEmptiedStates}.`;
+  return ['\n', wrapText(note, width)];
 }
 
 function describeKeyOrder({ keyOrder }: CheckResult): string {

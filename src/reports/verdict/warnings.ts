@@ -1,5 +1,6 @@
 /** The warnings of a check: signs that the model or the search does not do what its author expects. */
 
+import { goalSearchStates } from '../../checker/goal-search.ts';
 import { isLogLength } from '../../checker/growth.ts';
 import type { CheckResult } from '../../checker/index.ts';
 import type { UnhandledMessage } from '../../checker/unhandled-messages.ts';
@@ -12,6 +13,7 @@ export function warningsOf(result: CheckResult): readonly string[] {
     ...lostContextsWarning(result),
     ...(result.unhandledMessages ?? []).map(describeUnhandled),
     ...growthNote(result),
+    ...result.properties.filter(({ reason }) => reason === 'no way found').map(describeNoWay),
   ];
 }
 
@@ -23,6 +25,9 @@ export const warningsAndNotes = (result: CheckResult): readonly string[] => [
 
 export const describeUnhandled = ({ from, to, type, suggestion }: UnhandledMessage): string =>
   `Warning: ${from} sends ${type} to ${to}, and no state of ${to} has a transition for it, so it is ignored${suggestion || '.'}`;
+
+const describeNoWay = ({ name }: { readonly name: string }): string =>
+  `No way to the goal of "${name}" was found within ${formatCount(goalSearchStates)} states from one state, so it is neither proved nor refuted.`;
 
 function randomWalkNote({ randomWalks, keyOrder, calls }: CheckResult): readonly string[] {
   // The call level explains its run in a remark.
