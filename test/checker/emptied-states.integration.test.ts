@@ -6,12 +6,14 @@ import {
   type AnySystem,
   alwaysPossible,
   type CheckOptions,
+  type CheckResult,
   check,
   type Decision,
   type RunFile,
   replay,
   type View,
 } from '../../src/index.ts';
+import { warningsOf } from '../../src/reports/verdict/warnings.ts';
 import { expectIfPinned, soakSeed } from '../seeds.ts';
 import { longWay, traps } from './dead-end-traps.ts';
 import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
@@ -30,7 +32,9 @@ test.each(traps)('$name: $verdict', ({ name, system, verdict }) => {
 });
 
 test('a search for a way that does not finish refutes nothing', () => {
-  expect(rowsOf(longWay)).toMatchObject([{ verdict: 'unknown', reason: 'no way found' }]);
+  const result = searchEmptiedStates(longWay, {}) as CheckResult;
+  expect(result.verdict).toBe('unknown');
+  expect(warningsOf(result).join()).toMatch(/No way to the goal of "goal"/);
 });
 
 const state = fc.nat(2);

@@ -16,13 +16,11 @@ import {
   type View,
   verify,
 } from '../../src/index.ts';
-import { warningsOf } from '../../src/reports/verdict/warnings.ts';
-import { longWay } from '../checker/dead-end-traps.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 const countsOf = ({ all }: View): number[][] => all.map((one) => Object(one).context.counts);
 const converges = alwaysPossible<View>('converges', (view) =>
-  countsOf(view).every((counts) => counts.join() === '2,2,1'),
+  countsOf(view).every((counts) => counts.join() === '2,1,1'),
 );
 const isBounded = invariant<View>('bounded', (view) => Math.max(...countsOf(view).flat()) <= 2);
 
@@ -48,7 +46,7 @@ function gossip(properties: readonly Property[], stops = false): AnySystem {
       states: {
         talking: {
           always: {
-            guard: ({ context }) => stops && `${context.counts}` === '2,2,1',
+            guard: ({ context }) => stops && `${context.counts}` === '2,1,1',
             target: 'mute',
           },
           after: {
@@ -64,7 +62,7 @@ function gossip(properties: readonly Property[], stops = false): AnySystem {
         mute: {},
       },
     });
-    const operations = Array(self < 2 ? 2 : 1).fill({ type: 'RAISE' });
+    const operations = Array(self === 0 ? 2 : 1).fill({ type: 'RAISE' });
     return defineProcess({ machine, operations });
   };
   return defineSystem({
@@ -109,12 +107,9 @@ test('a proof says nothing about a temporal property', () => {
   expect(result.properties[1]?.verdict).not.toBe('holds');
 });
 
-test('a failed condition and an unfinished search for a way are named', () => {
+test('a failed condition is named', () => {
   const reliable = verify(gossip([converges]), { maxStates: 500, scope: { loss: false } });
   expect(reliable.result.whyNoEmptiedStates).toMatch(/cannot lose/);
-  const long = verify(longWay, { maxStates: 500 });
-  expect(long.verdict).toBe('unknown');
-  expect(warningsOf(long.result).join()).toMatch(/No way to the goal of "goal"/);
 });
 
 test('a bounded proof is reported while the large search runs', () => {

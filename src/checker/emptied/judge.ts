@@ -59,9 +59,8 @@ export function judge(
   // A path through an earlier suspect replays no better than the path to that one.
   const firstSuspects = [...suspects]
     .reverse()
-    .values()
     .filter((index) => !suspects.has(paths.parentOf(index) ?? -1));
-  for (const index of firstSuspects.take(maxReplays)) {
+  for (const index of firstSuspects.slice(0, maxReplays)) {
     const path = paths.toEmptied(index);
     const confirmed = path && confirmedDeadEnd(config, options, claim.name, path);
     if (confirmed) return confirmed;
@@ -69,10 +68,10 @@ export function judge(
   if (unfinished === maxUnfinished || (unfinished > 0 && isWhole))
     return undecided(claim, 'no way found');
   if (!isWhole || suspects.size > 0) return undecided(claim, 'unfinished');
-  if (ways.values().some((way) => way !== 'found')) return undecided(claim, 'bounds');
+  if ([...ways.values()].some((way) => way !== 'found')) return undecided(claim, 'bounds');
   // A duplicate alone may make the property apply, so that takes a path of the declared network.
-  const applying = states.values().filter((index) => isExercised(cached, space.view(index)));
-  const candidates = applying.take(maxReplays).toArray();
+  const applying = states.filter((index) => isExercised(cached, space.view(index)));
+  const candidates = applying.slice(0, maxReplays);
   const { name, kind } = claim;
   const exercised = candidates.length > 0;
   if (exercised && !candidates.some((index) => paths.toEmptied(index)))
