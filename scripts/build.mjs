@@ -40,7 +40,7 @@ function writeDeclarations() {
   }
   // With `declaration`, the compiler must name the type of a user's `export const system`. It finds the names only in
   // files that it has read, and the user need not import the main entry point, which exports them.
-  for (const entry of ['designs', 'real-services', 'protocols', 'patterns'])
+  for (const entry of ['designs', 'real-services', 'implementations', 'protocols', 'patterns'])
     appendFileSync(join(dist, entry, 'index.d.ts'), "import type {} from '../index.js';\n");
 }
 

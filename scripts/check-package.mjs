@@ -178,6 +178,8 @@ function checkCommands(projectDir) {
     ['explore first.ts --out first.html', 0, 'Wrote first.html'],
     ['init', 0, 'Wrote payment.ts and payment.test.ts'],
     ['check payment.ts --scope crashes=1', 0, 'holds in every reachable state'],
+    ['init implementation', 0, 'with-class.ts'],
+    ['fuzz implementation/with-class.ts --runs 200', 1, 'violated: linearizable'],
     ['lab 3 --init', 0, 'Wrote lab3.ts'],
     ['lab 3', 0, 'mayCommit is not written yet'],
     ['lab 3 --solution', 0, '10 of 10 points'],
@@ -304,7 +306,14 @@ export const system = defineSystem({ name: 'typed', nodes });
     join(projectDir, 'booking.ts'),
     readFileSync(join(root, 'docs/examples/booking.ts')),
   );
-  for (const files of [['first.ts', 'typed.ts'], ['booking.ts']])
+  writeFileSync(
+    join(projectDir, 'adapter.ts'),
+    `import { host, program, raftCluster } from 'counterpoint/implementations';
+export const server = host(program(['server']));
+export const system = raftCluster(program(['server']));
+`,
+  );
+  for (const files of [['first.ts', 'typed.ts'], ['booking.ts'], ['adapter.ts']])
     run(process.execPath, [compiler, ...options.split(' '), ...files], projectDir);
 }
 

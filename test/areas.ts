@@ -36,7 +36,7 @@ export const areas: Readonly<Record<string, Area>> = {
     names: /orchestrat|order|saga|composition|polic|services|design|cookbook|incident|mutants/,
   },
   protocols: {
-    folders: ['protocols', 'bugs'],
+    folders: ['protocols', 'implementations', 'bugs'],
     names: /commit|paxos|raft|consensus|replicated|primary-backup|protocol/,
   },
   course: { folders: ['studies', 'reports', 'labs', 'notebooks'], names: /lab\.|compare|study/ },

@@ -1,5 +1,6 @@
 /** A new user's first steps: list the systems, create one, and draw a run. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { builtInSystems } from '../../src/patterns/index.ts';
 import { counterpoint, folderWith } from './terminal.ts';
@@ -55,6 +56,19 @@ describe('init', () => {
     const example = new URL(`../../docs/examples/${name}.ts`, import.meta.url);
     expect(readFileSync(folder.file(`${name}.ts`), 'utf8')).toBe(readFileSync(example, 'utf8'));
     expect(readFileSync(folder.file(`${name}.test.ts`), 'utf8')).toContain(`from './${name}.ts'`);
+  });
+
+  test('implementation writes a folder that has all that it imports, and only once', async () => {
+    const { code, out } = await counterpoint(['init', 'implementation'], io);
+    expect(code).toBe(0);
+    const files = readdirSync(folder.file('implementation'));
+    const texts = files.map((file) => readFileSync(folder.file(`implementation/${file}`), 'utf8'));
+    const imported = texts.join('').match(/(?<=from ')\.[^']+/g) ?? [];
+    const suggested = out.match(/(?<=fuzz implementation\/)\S+/g) ?? [];
+    expect(suggested).toHaveLength(2);
+    expect(files).toEqual(expect.arrayContaining([...suggested, ...imported.map(posix.normalize)]));
+    const again = await counterpoint(['init', 'implementation'], io);
+    expect([again.code, again.err]).toEqual([2, expect.stringContaining('already exists')]);
   });
 
   test.each([

@@ -2,16 +2,17 @@
 // A child inherits stderr, so the output of a command ends only when all its children have ended.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { program } from '../../docs/examples/implementation/program.ts';
 import { chainWith } from '../../docs/examples/implementation/with-class.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
+import { program } from '../../src/implementations/index.ts';
+import { counterpoint } from '../cli/terminal.ts';
 import { packageProcess } from '../command-process.ts';
 import { hasTool } from '../prerequisites.ts';
 import { followGuide, outputOfNpx, withPackage } from './guide.ts';
-import { createUserFolder, root } from './pages.ts';
+import { createUserFolder } from './pages.ts';
 
 /** A program that runs this statement before it answers a PUT. */
 const faulty = (statement: string) => [
@@ -24,25 +25,32 @@ const faulty = (statement: string) => [
   })`,
 ];
 
-function project(command: readonly string[] = []): string {
-  const { path, file, remove } = createUserFolder();
+function emptyProject(): string {
+  const { path, remove } = createUserFolder();
   onTestFinished(remove);
-  for (const name of ['chain', 'implementation'])
-    cpSync(join(root, 'docs/examples', name), join(path, name), { recursive: true });
-  file(
-    'faulty.ts',
-    `import { program } from './implementation/program.ts';
-    import { chainWith } from './implementation/with-class.ts';
-    export const system = chainWith(program(${JSON.stringify(command)}));`,
-  );
   return withPackage(path);
 }
 
+async function project(command: readonly string[] = []): Promise<string> {
+  const cwd = emptyProject();
+  await counterpoint(['init', 'implementation'], { cwd });
+  writeFileSync(
+    join(cwd, 'faulty.ts'),
+    `import { program } from 'counterpoint/implementations';
+    import { chainWith } from './implementation/with-class.ts';
+    export const system = chainWith(program(${JSON.stringify(command)}));`,
+  );
+  return cwd;
+}
+
 test('the bug of the class is found, replayed and fixed', () =>
-  followGuide('docs/your-implementation.md', { cwd: project(), exitCodes: [1, 1, 0, undefined] }));
+  followGuide('docs/your-implementation.md', {
+    cwd: emptyProject(),
+    exitCodes: [0, 1, 1, 0, undefined],
+  }));
 
 test.runIf(hasTool('python'))('two workers find the same bug in Python as one', async () => {
-  const cwd = project();
+  const cwd = await project();
   const traceOf = async (command: string) =>
     /^FAIL.*^Found in .*?$/ms.exec(await outputOfNpx(command, cwd, 1))?.[0];
   const command = 'counterpoint fuzz implementation/with-program.ts --runs 200 --workers';
@@ -69,7 +77,7 @@ test('a silent program misses its deadline', () => {
 });
 
 test('a program runs although closing a file reads the clock, as with graceful-fs', async () => {
-  const cwd = project(faulty('console.log(input.type)'));
+  const cwd = await project(faulty('console.log(input.type)'));
   writeFileSync(
     join(cwd, 'patched.ts'),
     `import fs from 'node:fs';
@@ -83,14 +91,14 @@ test('a program runs although closing a file reads the clock, as with graceful-f
 });
 
 test.each(['fuzz', 'check'])('%s reports a dead program once', async (name) => {
-  const cwd = project(faulty('process.exit(1)'));
+  const cwd = await project(faulty('process.exit(1)'));
   const output = await outputOfNpx(`counterpoint ${name} faulty.ts`, cwd, 2);
   expect(output.match(/has\s+exited/g)).toHaveLength(1);
   expect(output).not.toContain('holds');
 });
 
 test('a hung program and its own child end with a killed command', async () => {
-  const cwd = project(['sh', '-c', 'sleep 1000 & echo hung >&2; wait']);
+  const cwd = await project(['sh', '-c', 'sleep 1000 & echo hung >&2; wait']);
   const command = spawn(process.execPath, [...packageProcess, 'fuzz', 'faulty.ts'], { cwd });
   command.stderr.on('data', (text) => String(text).includes('hung') && command.kill('SIGKILL'));
   expect(await once(command, 'close')).toEqual([null, 'SIGKILL']);

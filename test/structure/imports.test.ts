@@ -22,6 +22,7 @@ const restricted: Readonly<Record<string, readonly string[]>> = {
   statistics: ['model', 'simulator'],
   monitoring: ['model', 'simulator'],
   findings: ['model'],
+  implementations: ['model'],
   protocols: ['model', 'histories', 'fuzzing'],
   patterns: ['model', 'simulator', 'checker', 'histories', 'fuzzing', 'monitoring', 'protocols'],
   reports: [

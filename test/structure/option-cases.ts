@@ -7,6 +7,7 @@ import * as designs from '../../src/designs/index.ts';
 import * as views from '../../src/explorer/browser/views/index.ts';
 import * as fuzzing from '../../src/fuzzing/index.ts';
 import * as histories from '../../src/histories/index.ts';
+import * as implementations from '../../src/implementations/index.ts';
 import * as core from '../../src/index.ts';
 import * as monitoring from '../../src/monitoring/index.ts';
 import * as patterns from '../../src/patterns/index.ts';
@@ -49,6 +50,7 @@ const definition = workflows.readWorkflow(
   'done.asl.json',
 );
 
+const idleImplementation = () => ({ step: () => ({ state: {} as never }) });
 const alwaysTrue = () => true;
 const claim = { claimedUnder: { timing: 'asynchronous' } };
 /** A property is validated when a system lists it. */
@@ -80,6 +82,11 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
     operations: [{ type: 'order' }],
   }),
   redis: caseOf(real.redis),
+  // The `program` of this entry point shares its name with the one above, so test/implementations has its case.
+  host: caseOf((options) => implementations.host(idleImplementation, options)),
+  raftCluster: caseOf((options) => implementations.raftCluster(idleImplementation, options), {
+    network: {},
+  }),
   defineDesign: caseOf(designs.defineDesign, {
     name: 'idle',
     services: data({ lock: designs.lease() }),

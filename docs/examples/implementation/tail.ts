@@ -1,6 +1,6 @@
 // The last server of the chain as a plain class. It has a bug, which the guide finds.
+import type { Output } from 'counterpoint/implementations';
 import type { Entry, Message } from '../chain/machines.ts';
-import type { Output } from './contract.ts';
 
 export class Tail {
   state: Entry = { serial: 0, value: null };

@@ -1,8 +1,7 @@
 // The tutorial's chain with another tail. The other nodes and the properties stay.
 import type { AnySystem } from 'counterpoint';
+import { host, type Implementation, withoutHistory } from 'counterpoint/implementations';
 import { system as chain } from '../chain/chain.ts';
-import type { Implementation } from './contract.ts';
-import { host, withoutHistory } from './host.ts';
 import { Tail } from './tail.ts';
 
 export function chainWith(create: () => Implementation): AnySystem {

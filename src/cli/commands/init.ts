@@ -1,5 +1,6 @@
 /** `init`: writes a working example system and its test. */
 import { readdir, readFile } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { exists } from '../../files/reading.ts';
 import { UserError } from '../../index.ts';
@@ -32,6 +33,7 @@ export async function initCommand(name: string, io: Io): Promise<ExitCode> {
       'invalid-usage',
     );
   if (name === 'real-services') return initRealServices(name, io);
+  if (name === 'implementation') return initImplementation(name, io);
   const files = [`${name}.ts`, `${name}.test.ts`] as const;
   for (const file of files)
     if (await exists(file, io))
@@ -62,13 +64,7 @@ export async function initCommand(name: string, io: Io): Promise<ExitCode> {
 
 /** Copies the folder of docs/your-service.md, since a system, its programs and its clients are separate modules. */
 async function initRealServices(folder: string, io: Io): Promise<ExitCode> {
-  if (await exists(folder, io))
-    throw new UserError(`${folder} already exists; move or delete it first`, 'file-exists');
-  const template = new URL('wallet/', examplesFolder);
-  const files = await readdir(template);
-  await makeFolder(folder, io);
-  for (const file of files)
-    await writeText(`${folder}/${file}`, await readFile(new URL(file, template), 'utf8'), io);
+  const files = await copyExamples(await filesOfExample('wallet'), folder, io);
   io.out(
     [
       wrapText(`Wrote ${files.join(', ')} to ${folder}/. Next steps:`, io.width),
@@ -83,4 +79,42 @@ async function initRealServices(folder: string, io: Io): Promise<ExitCode> {
     ].join(''),
   );
   return 0;
+}
+
+/** Copies the adapters of docs/your-implementation.md, and the protocol in which they replace a node. */
+async function initImplementation(folder: string, io: Io): Promise<ExitCode> {
+  const adapters = await filesOfExample('implementation');
+  const files = await copyExamples(
+    [...adapters, 'chain/chain.ts', 'chain/machines.ts'],
+    folder,
+    io,
+  );
+  io.out(
+    [
+      wrapText(`Wrote ${files.join(', ')} to ${folder}/. Next steps:`, io.width),
+      `  ${io.commandName} fuzz ${folder}/with-class.ts\n`,
+      `  ${io.commandName} fuzz ${folder}/with-program.ts\n`,
+      wrapText(
+        'The second needs Python 3. Both find a bug, in tail.ts and tail.py. The guide has the fix, and shows how to test a Raft: node_modules/counterpoint/docs/your-implementation.md',
+        io.width,
+      ),
+    ].join(''),
+  );
+  return 0;
+}
+
+async function filesOfExample(name: string): Promise<string[]> {
+  return (await readdir(new URL(name, examplesFolder))).map((file) => `${name}/${file}`);
+}
+
+/** Copies files of the examples side by side into a new folder, and returns their names. */
+async function copyExamples(paths: string[], folder: string, io: Io): Promise<string[]> {
+  if (await exists(folder, io))
+    throw new UserError(`${folder} already exists; move or delete it first`, 'file-exists');
+  await makeFolder(folder, io);
+  for (const path of paths) {
+    const text = await readFile(new URL(path, examplesFolder), 'utf8');
+    await writeText(`${folder}/${basename(path)}`, text.replaceAll("'../chain/", "'./"), io);
+  }
+  return paths.map((path) => basename(path));
 }

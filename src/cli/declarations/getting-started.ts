@@ -14,7 +14,7 @@ export function declareGettingStarted({ add, io, finish }: Declarations): void {
   add('init', '[NAME]')
     .argument(
       '[name]',
-      'writes NAME.ts and NAME.test.ts; saga, outbox, order and real-services are worked examples',
+      'writes NAME.ts and NAME.test.ts; saga, outbox, order, real-services and implementation are worked examples',
       'payment',
     )
     .action((name: string) =>

@@ -1,4 +1,4 @@
-// Exchanges lines with a child process. A step is synchronous, so this polls two named pipes.
+/** Exchanges lines with a child process. A step is synchronous, so this polls two named pipes. */
 import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -10,7 +10,7 @@ const ended = 'has exited or closed a pipe; see its stderr, and keep it reading 
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
 const chunk = Buffer.alloc(1 << 16);
 
-export function startChild(command: string[], env: NodeJS.ProcessEnv, deadlineMs: number) {
+export function startChild(command: readonly string[], env: NodeJS.ProcessEnv, deadlineMs: number) {
   const [stdin, requests] = openPipe('r', constants.O_WRONLY, env);
   const [stdout, answers] = openPipe('w', constants.O_RDONLY, env);
   const stdio = [stdin, stdout, 'inherit' as const, 'pipe' as const];

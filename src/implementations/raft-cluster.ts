@@ -1,19 +1,41 @@
-// Three servers of any Raft. Their inputs are { type: 'init', self, members, saved }, their own messages,
-// the timers `election` and `heartbeat`, and for a leader { type: 'propose', command }.
-import type { AnySystem, NetworkOptions } from 'counterpoint';
-import { constant, defineSystem, replicate, UserError, uniform } from 'counterpoint';
-import type { Implementation } from './contract.ts';
+/** Three servers of any Raft, under the invariants of the paper. */
+import { formatValue, validateOptions } from '../model/data/fields.ts';
+import type { AnySystem, NetworkOptions } from '../model/index.ts';
+import { constant, defineSystem, replicate, UserError, uniform } from '../model/index.ts';
+import { breach, type Implementation, validateFactory } from './contract.ts';
 import { host, withoutHistory } from './host.ts';
 import { properties } from './raft-invariants.ts';
 import { observe, type RaftState, startsWith } from './raft-observer.ts';
 
 const members = ['s1', 's2', 's3'];
 
-/** Set `crashes: false` for a Raft that saves nothing, and `network` to what its transport guarantees. */
+/** The options of {@link raftCluster}. */
+interface RaftClusterOptions {
+  /** Whether servers crash. Pass `false` for a Raft that saves nothing. Default true. */
+  crashes?: boolean;
+  /** What the transport guarantees. By default it loses, duplicates and reorders messages. */
+  network?: NetworkOptions;
+}
+
+/**
+ * Three servers of a Raft with fixed members and an uncompacted log, under the invariants of Figure 3 of the paper.
+ * Their inputs are `{ type: 'init', self, members, saved }`, their own messages, the timers `election` and `heartbeat`,
+ * and for a leader `{ type: 'propose', command }`.
+ *
+ *     export const system = raftCluster(() => new MyRaftAdapter());
+ */
 export function raftCluster(
   create: () => Implementation<RaftState>,
-  { crashes = true, network = { loss: true, duplication: true } as NetworkOptions } = {},
+  options: RaftClusterOptions = {},
 ): AnySystem {
+  validateFactory('raftCluster', create);
+  validateOptions('raftCluster', options, { crashes: true, network: true });
+  const { crashes = true, network = { loss: true, duplication: true } } = options;
+  if (typeof crashes !== 'boolean')
+    throw new UserError(
+      `raftCluster: crashes is ${formatValue(crashes)}; it must be true or false`,
+      'invalid-option',
+    );
   const server = host(() => withMarks(create()), {
     delays: { election: uniform(150, 300), heartbeat: constant(75) },
     accepts: ({ isLeader }, input) => isLeader || input.type !== 'propose' || 'from' in input,
@@ -42,9 +64,9 @@ function withMarks(server: Implementation<RaftState>): Implementation<RaftState>
     step(input) {
       const output = server.step(input);
       if (output instanceof Promise)
-        throw new UserError('step returned a promise; make it synchronous, or use program');
+        throw breach('step returned a promise; make it synchronous, or use program');
       if (!isRaftState(output?.state))
-        throw new UserError(
+        throw breach(
           `the state is ${JSON.stringify(output?.state)}; return { term, isLeader, log: [{ term, command }], commitIndex }, with a string or null as a command`,
         );
       const { term, isLeader, log, commitIndex } = output.state;

@@ -1,4 +1,4 @@
-// The inputs of a node since its last start. They are plain data, so any thread can rebuild the node.
+/** The inputs of a node since its last start. They are plain data, so any thread can rebuild the node. */
 import { createHash } from 'node:crypto';
 
 type Tree = string | Tree[];

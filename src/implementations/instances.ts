@@ -1,6 +1,6 @@
-// A search returns to earlier states, but an instance cannot be copied. So a new one replays the inputs.
-import { isUserError, UserError } from 'counterpoint';
-import { encode, type Implementation } from './contract.ts';
+/** A search returns to earlier states, but an instance cannot be copied. So a new one replays the inputs. */
+import { isUserError, type UserError } from '../model/data/errors.ts';
+import { breach, encode, type Implementation } from './contract.ts';
 import { extend, flatten, type History, noHistory } from './history.ts';
 import { isolationTest } from './isolation.ts';
 
@@ -53,7 +53,7 @@ export function stepFunction(create: () => Implementation, timerNames: readonly 
   return (history: History, input: string) => {
     // A search may discard a trial that throws. A broken contract must not be lost, so all later steps fail too.
     if (failure)
-      throw new UserError(`it had already failed in an earlier step or run: ${failure.message}`);
+      throw breach(`it had already failed in an earlier step or run: ${failure.message}`);
     try {
       const output = outputs.get(history.hash + input) ?? execute(history, input);
       if (outputs.size >= maxOutputs) outputs.clear();
@@ -67,7 +67,7 @@ export function stepFunction(create: () => Implementation, timerNames: readonly 
 }
 
 const nondeterminism = (difference: string) =>
-  new UserError(
+  breach(
     `the implementation is not deterministic: ${difference}; look for a clock, a random number, an unordered set or a variable that instances share`,
   );
 

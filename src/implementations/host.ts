@@ -1,23 +1,34 @@
-// Makes an implementation a process of a system.
-import type { Distribution, Message, ProcessView } from 'counterpoint';
-import { defineProcess, mark, replaceRecords, send } from 'counterpoint';
+/** Makes an implementation a process of a system. */
 import { type AnyEventObject, enqueueActions, setup } from 'xstate';
-import type { Implementation, Output } from './contract.ts';
+import { validateOptions } from '../model/data/fields.ts';
+import type { Distribution, Message, ProcessView } from '../model/index.ts';
+import { defineProcess, mark, replaceRecords, send } from '../model/index.ts';
+import { type Implementation, type Output, validateFactory } from './contract.ts';
 import { type History, noHistory } from './history.ts';
 import { stepFunction } from './instances.ts';
 
-interface Options<State> {
-  /** The duration of each timer. */
+/** The options of {@link host}. */
+interface HostOptions<State> {
+  /** The duration of each timer, by its name. Default: no timers. */
   delays?: Record<string, Distribution>;
-  /** While this is false, an operation waits and a message is ignored. */
+  /** While this is false, an operation waits and a message is ignored. By default every input is accepted. */
   accepts?: (state: State, input: Message) => boolean;
 }
 
-/** Call it once, outside `nodes`. Its result defines a process from the fields of `init`. */
+/**
+ * Makes an implementation a process. Call it once, outside `nodes`. Its result takes the fields of `init` and the
+ * operations of one process.
+ *
+ *     const server = host(() => new Server(), { delays: { retry: constant(100) } });
+ *     defineSystem({ ...withoutHistory, name: 'pair', nodes: () => ({ a: server({ peer: 'b' }), b: server({ peer: 'a' }) }) });
+ */
 export function host<State extends object>(
   create: () => Implementation<State>,
-  { delays = {}, accepts = () => true }: Options<State> = {},
+  options: HostOptions<State> = {},
 ) {
+  validateFactory('host', create);
+  validateOptions('host', options, { delays: true, accepts: true });
+  const { delays = {}, accepts = () => true } = options;
   const step = stepFunction(create, Object.keys(delays));
   const machine = setup({
     types: { context: {} as { inputHistory: History; [field: string]: unknown } },
@@ -52,7 +63,10 @@ export function host<State extends object>(
   };
 }
 
-/** Spread this into the system. The history grows with each step, which would make a livelock look like progress. */
+/**
+ * Spread this into a system that has a {@link host}. The context of such a process keeps the history of its inputs,
+ * which would fill traces, and make a livelock look like progress.
+ */
 export const withoutHistory = {
   display: { hiddenFields: ['inputHistory'] },
   progress: ({ all }: { all: readonly ProcessView[] }) =>

@@ -1,7 +1,7 @@
 // The invariants for any Raft accept a correct one, and each rejects a planted bug.
 import { expect, test } from 'vitest';
-import { raftCluster } from '../../docs/examples/implementation/raft-cluster.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
+import { raftCluster } from '../../src/implementations/index.ts';
 import { type AnySystem, type Property, run } from '../../src/index.ts';
 import { smallRaft } from './small-raft.ts';
 

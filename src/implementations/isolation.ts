@@ -1,5 +1,7 @@
-// A global variable survives a simulated crash, and two instances in lockstep can agree on it.
-// So another history gets to overwrite it, and both histories must then replay as before.
+/**
+ * A global variable survives a simulated crash, and two instances in lockstep can agree on it.
+ * So another history gets to overwrite it, and both histories must then replay as before.
+ */
 import type { History } from './history.ts';
 
 /** A stratum may replay this many inputs at first, and then one for every two steps, however long the search is. */

@@ -1,5 +1,5 @@
-// The five properties of Figure 3 of the Raft paper, for fixed members and an uncompacted log.
-import { invariant, type ProcessView } from 'counterpoint';
+/** The five properties of Figure 3 of the Raft paper, for fixed members and an uncompacted log. */
+import { invariant, type ProcessView } from '../model/index.ts';
 import { type Entry, isSame, type Observed, type RaftState, startsWith } from './raft-observer.ts';
 
 type Cluster = { all: readonly ProcessView[]; observed: Observed };

@@ -1,8 +1,8 @@
-// What the invariants of Raft know of a server, and of the past.
-import type { Observer } from 'counterpoint';
+/** What the invariants of Raft know of a server, and of the past. */
+import type { Observer } from '../model/index.ts';
 
 export type Entry = { term: number; command: string | null };
-/** `commitIndex` is the number of committed entries of `log`. */
+/** What a server of {@link raftCluster} reports after each step. `commitIndex` is the number of committed entries of `log`. */
 export type RaftState = { term: number; isLeader: boolean; log: Entry[]; commitIndex: number };
 
 /** A crash erases a server's state, so elections and commits are remembered from marks. */

@@ -1,16 +1,16 @@
-// The host of docs/examples/implementation, with implementations in this process.
+// The host, with implementations in this process.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encode, type Implementation } from '../../docs/examples/implementation/contract.ts';
-import { extend, flatten, noHistory } from '../../docs/examples/implementation/history.ts';
-import { host } from '../../docs/examples/implementation/host.ts';
-import { stepFunction } from '../../docs/examples/implementation/instances.ts';
 import { Tail } from '../../docs/examples/implementation/tail.ts';
 import { chainWith, system } from '../../docs/examples/implementation/with-class.ts';
 import { clusterHandler } from '../../src/explorer/cluster/handler.ts';
 import { openSession } from '../../src/explorer/session.ts';
 import { present } from '../../src/explorer/view-model.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
+import { encode, type Implementation } from '../../src/implementations/contract.ts';
+import { extend, flatten, noHistory } from '../../src/implementations/history.ts';
+import { host, program, raftCluster } from '../../src/implementations/index.ts';
+import { stepFunction } from '../../src/implementations/instances.ts';
 import { type AnySystem, check, constant, defineSystem, invariant, run } from '../../src/index.ts';
 
 function recorder(): Implementation {
@@ -124,6 +124,22 @@ test.each([
   [{ state: {}, timers: { rety: true } }, 'declared delays'],
 ])('the output %o is rejected: %s', (output, advice) => {
   expect(() => encode(output, ['retry'])).toThrow(advice);
+});
+
+test.each([
+  ['an instance', () => host(new Tail() as never), 'host: the implementation is {"state"'],
+  ['a class', () => raftCluster(Tail as never), 'is function Tail; pass a function that creates'],
+  ['a count', () => raftCluster(recorder as never, { crashes: 2 as never }), 'crashes is 2'],
+  [
+    'a command line',
+    () => program('python3 a.py' as never),
+    'is "python3 a.py"; it must be a list',
+  ],
+  ['no command', () => program([]), 'the command is []'],
+  ['a misspelt option', () => program(['a'], { deadline: 1 } as never), 'mean "deadlineMs"'],
+  ['a duration as text', () => program(['a'], { deadlineMs: '5s' as never }), 'deadlineMs is "5s"'],
+])('%s is rejected before any step', (_, define, message) => {
+  expect(define).toThrow(message);
 });
 
 test('a tail that never replies is stuck, although its history grows', () => {

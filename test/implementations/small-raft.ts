@@ -1,6 +1,5 @@
 // Figure 2 of the Raft paper as an implementation, with bugs to plant. A leader always sends its whole log.
-import type { Implementation, Output } from '../../docs/examples/implementation/contract.ts';
-import type { RaftState } from '../../docs/examples/implementation/raft-observer.ts';
+import type { Implementation, Output, RaftState } from '../../src/implementations/index.ts';
 
 type Bug = 'votes twice' | 'votes for any log' | 'commits alone' | 'overwrites';
 type Disk = Pick<RaftState, 'term' | 'log'> & { vote: string | null };

@@ -1,17 +1,43 @@
-// An implementation in any language, as a program that reads and prints JSON lines.
-import { UserError } from 'counterpoint';
+/** An implementation in any language, as a program that reads and prints JSON lines. */
+import { UserError } from '../model/data/errors.ts';
+import { formatValue, validateOptions } from '../model/data/fields.ts';
 import { startChild } from './child.ts';
-import type { Implementation } from './contract.ts';
+import { breach, type Implementation } from './contract.ts';
 
-/** The deadline is for one step, and the first step includes the start of the program. */
-export function program<State = object>(command: string[], { deadlineMs = 10_000 } = {}) {
+/** The options of {@link program}. */
+interface JsonProgramOptions {
+  /** The real time that one step may take. The first step includes the start of the program. Default 10,000. */
+  deadlineMs?: number;
+}
+
+/**
+ * An implementation that is a program which answers each line of JSON with one. It needs a POSIX system.
+ *
+ *     const server = host(program(['python3', 'server.py']));
+ */
+export function program<State = object>(
+  command: readonly string[],
+  options: JsonProgramOptions = {},
+): () => Implementation<State> {
+  validateOptions('program', options, { deadlineMs: true });
+  const { deadlineMs = 10_000 } = options;
+  if (!(Array.isArray(command) && command[0] && command.every((word) => typeof word === 'string')))
+    throw new UserError(
+      `program: the command is ${formatValue(command)}; it must be a list of strings, such as ['python3', 'server.py']`,
+      'invalid-system',
+    );
+  if (!(typeof deadlineMs === 'number' && deadlineMs > 0))
+    throw new UserError(
+      `program: deadlineMs is ${formatValue(deadlineMs)}; it must be a positive number`,
+      'invalid-option',
+    );
   // The children start within a step, which cannot read the environment or the clock.
   // But graceful-fs, which many tools load, reads the clock whenever a file is closed.
   const [env, RealDate] = [{ ...process.env }, Date];
   const children: ReturnType<typeof startChild>[] = [];
   const closed: number[][] = [[], []];
   let [instances, requests] = [0, 0];
-  return (): Implementation<State> => {
+  return () => {
     const instance = instances++;
     // A hash seed differs only between processes, so the two instances of a node get one each.
     const side = instance % 2;
@@ -27,7 +53,7 @@ export function program<State = object>(command: string[], { deadlineMs = 10_000
         } catch (error) {
           for (const child of children.splice(0)) child?.stop();
           const { message } = error as Error;
-          throw new UserError(`given ${JSON.stringify(input)}, "${command.join(' ')}" ${message}`);
+          throw breach(`given ${JSON.stringify(input)}, "${command.join(' ')}" ${message}`);
         } finally {
           globalThis.Date = GuardedDate;
         }
