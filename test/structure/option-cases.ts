@@ -50,7 +50,8 @@ const definition = workflows.readWorkflow(
   'done.asl.json',
 );
 
-const idleImplementation = () => ({ step: () => ({ state: {} as never }) });
+const follower = { term: 0, isLeader: false, log: [], commitIndex: 0 };
+const idleImplementation = () => ({ step: () => ({ state: follower }) });
 const alwaysTrue = () => true;
 const claim = { claimedUnder: { timing: 'asynchronous' } };
 /** A property is validated when a system lists it. */
@@ -84,9 +85,10 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
   redis: caseOf(real.redis),
   // The `program` of this entry point shares its name with the one above, so test/implementations has its case.
   host: caseOf((options) => implementations.host(idleImplementation, options)),
-  raftCluster: caseOf((options) => implementations.raftCluster(idleImplementation, options), {
-    network: {},
-  }),
+  raftCluster: caseOf(
+    (options) => core.run(implementations.raftCluster(idleImplementation, options), { seed: 1 }),
+    { network: {} },
+  ),
   defineDesign: caseOf(designs.defineDesign, {
     name: 'idle',
     services: data({ lock: designs.lease() }),
