@@ -1,7 +1,7 @@
 /** Makes an implementation a process of a system. */
 import { type AnyEventObject, enqueueActions, setup } from 'xstate';
 import { validateOptions } from '../model/data/fields.ts';
-import type { Distribution, Message, ProcessView } from '../model/index.ts';
+import type { Distribution, Message, Process, ProcessView } from '../model/index.ts';
 import { defineProcess, mark, replaceRecords, send } from '../model/index.ts';
 import { type Implementation, type Output, validateFactory } from './contract.ts';
 import { type History, noHistory } from './history.ts';
@@ -25,7 +25,7 @@ interface HostOptions<State> {
 export function host<State extends object>(
   create: () => Implementation<State>,
   options: HostOptions<State> = {},
-) {
+): (input: object, operations?: AnyEventObject[]) => Process {
   validateFactory('host', create);
   validateOptions('host', options, { delays: true, accepts: true });
   const { delays = {}, accepts = () => true } = options;
@@ -57,7 +57,7 @@ export function host<State extends object>(
     entry: 'step',
     on: { '*': { guard: 'accepts', actions: 'step' } },
   });
-  return (input: object, operations: AnyEventObject[] = []) => {
+  return (input, operations = []) => {
     const recover = (records: readonly unknown[]) => ({ ...input, saved: records.at(-1) ?? null });
     return defineProcess({ machine, input, delays, operations, recover });
   };
