@@ -101,10 +101,10 @@ test('a dead end is found, and its counterexample leads there', () => {
 });
 
 test('a proof says nothing about a temporal property', () => {
-  const surely = eventually('surely', converges.goal);
+  const surely = eventually('surely', () => true);
   const { result } = verify(gossip([converges, surely]), { maxStates: 60_000 });
   expect(result.properties[0]).toMatchObject({ verdict: 'holds', fromEmptiedStates: true });
-  expect(result.properties[1]?.verdict).not.toBe('holds');
+  expect(result.properties[1]?.verdict).toBe('unknown');
 });
 
 test('a failed condition is named', () => {
