@@ -35,7 +35,7 @@ describe('two runs of two-phase commit', () => {
     const [left, right] = compareRuns(faultFree, crash);
     const { same, here: stepHere, there: stepThere } = comparisonOf(left, right);
     expect(faultFree.decisions.slice(0, same)).toEqual(crash.decisions.slice(0, same));
-    expect(stepHere).toBe('coordinator: the write of commit (notify p1 and p2) completes');
+    expect(stepHere).toBe('coordinator: the write of commit (notify [p1, p2]) completes');
     expect(stepThere).toContain('before it sends COMMIT to p1');
     const differencesAt = (step: number) =>
       nodesAfter(left, right, step).flatMap(({ node, differs }) => (differs ? [node] : []));

@@ -4,9 +4,9 @@ import { messageLines, responseLines } from '../../src/reports/diagrams/picture-
 import { formatMark } from '../../src/reports/story/words.ts';
 
 test.each([
-  [[0, 1], 'snapshot: 0 and 1'],
-  [[true], 'snapshot: true'],
-  [[], 'snapshot: none'],
+  [[0, 1], 'snapshot: [0, 1]'],
+  [[true], 'snapshot: [true]'],
+  [[], 'snapshot: []'],
 ])('the list %j shows its values without their indexes', (data, text) => {
   expect(formatMark('snapshot', data)).toBe(text);
 });

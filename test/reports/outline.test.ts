@@ -35,6 +35,9 @@ test('a Raft that stops committing shows the crash, the election and one retry o
   expect(text).toMatch(
     /s1 crashes.*s1 restarts.*elected: 2.*what repeats.*receives Request.*commit 2.*receives Appended/s,
   );
+  // The steps before the round show the data of what they receive too.
+  const receipts = text.split('what repeats')[0]?.match(/receives \w+\s+\S/g);
+  expect(new Set(receipts?.map((receipt) => receipt.at(-1)))).toEqual(new Set('('));
   expect(text.match(/patience timer of c1/g)).toHaveLength(1);
   expect(text.split('\n').length).toBeLessThanOrEqual(40);
   expect(textOf(true).match(/patience timer of c1/g)?.length).toBeGreaterThan(10);

@@ -29,7 +29,7 @@ describe('a story', () => {
 
   it('shows what a restarted node recovers from its disk', () => {
     const text = storyOf('coordinator-crash-and-return').replace(/\s+/g, ' ');
-    expect(text).toContain('finds the record commit (notify p1, p2 and p3) on its disk');
+    expect(text).toContain('finds the record commit (notify [p1, p2, p3]) on its disk');
     expect(storyOf('coordinator-crash-undecided')).toContain('finds nothing on its disk');
   });
 

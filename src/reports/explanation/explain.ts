@@ -21,6 +21,7 @@ import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
 import type { ExplainedReplay } from '../story/causes.ts';
+import { skewedClocks } from '../story/clocks.ts';
 import { serviceTrace } from '../trace/service-trace.ts';
 import { isFailure, withCalls } from '../trace/violation.ts';
 import { nodesWithInternals } from './calls.ts';
@@ -143,6 +144,7 @@ export function explainPath(
   const isTimed = instance.timing === 'timed' || file?.header.origin === 'check';
   const waits = isProtocol && !isAboutProgress ? waitsIn(path.trace, steps, isTimed) : [];
   const changesOf = (row: readonly number[]) => [
+    ...skewedClocks(row.flatMap((step) => path.trace[step] ?? [])),
     ...changesIn(row, path, { parts, abstract, components }),
     ...[...drops, ...waits].flatMap(({ step, text }) => (row.includes(step) ? text : [])),
   ];

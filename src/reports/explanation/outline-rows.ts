@@ -65,7 +65,10 @@ function withLastRecord(act: Act): Act {
   return { ...act, trigger: { ...trigger, found } };
 }
 
-/** A message has its data only where it arrives in the round. A write is shown only if a crash interrupts the step. */
+/**
+ * A message has its data where it arrives, since that decides the step, and where the round loses it. A write is shown
+ * only if a crash interrupts the step.
+ */
 function abridged(entry: TraceEntry, isInRound: boolean): TraceEntry {
   const { decision } = entry;
   const effects = entry.effects.flatMap((effect): readonly Executed[] => {
@@ -79,6 +82,6 @@ function abridged(entry: TraceEntry, isInRound: boolean): TraceEntry {
       },
     ];
   });
-  if (isInRound || !('message' in decision)) return { ...entry, effects };
+  if (isInRound || decision.type !== 'drop') return { ...entry, effects };
   return { ...entry, effects, decision: { ...decision, message: { type: decision.message.type } } };
 }

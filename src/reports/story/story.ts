@@ -12,6 +12,7 @@ import type { Replay } from '../../simulator/replay/replay.ts';
 import { actsOf } from './acts.ts';
 import { inApplicationTerms } from './application-trace.ts';
 import { causesEnding, causesParagraphs, type ExplainedReplay } from './causes.ts';
+import { skewedClocks } from './clocks.ts';
 import { type Block, elideFaultFreeMoments, joinBlocks } from './elide-moments.ts';
 import { foldRepetitions } from './folding.ts';
 import {
@@ -112,7 +113,9 @@ export function storyParts(given: TraceSource, format?: DataFormat): StoryParts 
     (part): Paragraph => {
       if (part.kind === 'moment') {
         const moment = moments[part.index] as Moment;
-        const { when, sentences } = moment;
+        // Readings are added after the folding, since they would make each round of a routine look new.
+        const clocks = skewedClocks(moment.entries).map((reading) => `The ${reading}.`);
+        const [when, sentences] = [moment.when, [...clocks, ...moment.sentences]];
         return { when, sentences, moments: 1, isNeeded: isNeeded(moment) };
       }
       const { first, last, times, length } = part;

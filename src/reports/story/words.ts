@@ -1,8 +1,7 @@
 /**
- * Formats plain data as text: `VOTE (yes)`, `commit (notify p1, p2 and p3)`. It is protocol-independent, so the result
+ * Formats plain data as text: `VOTE (yes)`, `commit (notify [p1, p2, p3])`. It is protocol-independent, so the result
  * is as readable as the message's field names.
  */
-import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { withoutPasswords, withoutTraffic } from '../../model/data/redaction.ts';
 import type { Message } from '../../model/machine/effects.ts';
 import { recordName } from '../../simulator/faults/crash-points.ts';
@@ -10,7 +9,7 @@ import { recordName } from '../../simulator/faults/crash-points.ts';
 export interface DataFormat {
   /** Formats a message, event or operation, such as `VOTE (yes)`. */
   readonly message: (message: Message) => string;
-  /** Formats a log record, such as `commit (notify p1, p2 and p3)`. */
+  /** Formats a log record, such as `commit (notify [p1, p2, p3])`. */
   readonly record: (record: unknown) => string;
 }
 
@@ -97,8 +96,7 @@ function formatFields(payload: object): string {
 }
 
 export function formatPayloadValue(value: unknown): string {
-  if (Array.isArray(value))
-    return value.length === 0 ? 'none' : joinWithAnd(value.map(formatPayloadValue));
+  if (Array.isArray(value)) return `[${value.map(formatPayloadValue).join(', ')}]`;
   if (typeof value === 'object' && value !== null) return `{${formatFields(value)}}`;
   return value === '' ? '""' : withoutPasswords(String(value));
 }
