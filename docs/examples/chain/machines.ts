@@ -1,4 +1,4 @@
-import { type Effect, mark, type Received, send, write } from 'counterpoint';
+import { type Effect, mark, type Received, replaceRecords, send } from 'counterpoint';
 import { assertEvent, assign, emit, setup } from 'xstate';
 
 export type Operation = { type: 'WRITE'; value: number } | { type: 'READ' };
@@ -15,7 +15,7 @@ export const server = setup({
   guards: { isNew: ({ context, event }) => event.serial !== context.serial },
   actions: {
     store: assign(({ event: { serial, value } }) => ({ serial, value })),
-    persist: emit(({ context: { serial, value } }) => write({ serial, value }, 'forced')),
+    persist: emit(({ context: { serial, value } }) => replaceRecords([{ serial, value }])),
     forward: emit(({ context: { next }, event: { serial, value } }) =>
       send(next, { type: next === 'client' ? 'REPLY' : 'PUT', serial, value }),
     ),
@@ -47,7 +47,7 @@ export const client = setup({
       serial: context.serial + 1,
       value: event.type === 'WRITE' ? event.value : null,
     })),
-    persist: emit(({ context }) => write(context.serial, 'forced')),
+    persist: emit(({ context }) => replaceRecords([context.serial])),
     request: emit(({ context: { tail, serial, value } }) =>
       value === null
         ? send(tail, { type: 'GET', serial, value })
