@@ -109,7 +109,7 @@ function runSystem(system: AnySystem, settings: Settings): Analysis {
   const [title, file] = [`The run with seed ${settings.seed}`, runFileOf(result)];
   return analysisFor(system, {
     verdict: result.verdict,
-    summary: describeRunVerdict(result),
+    summary: describeRunVerdict(result, system),
     notes: nonEmpty([describeNotEvaluated(system, result.properties)]),
     properties: propertyRows(result.properties),
     findings: [

@@ -88,14 +88,22 @@ interface MachineSpace {
 /** At most this many states of each node are examined. */
 const sampleSize = 500;
 
-/** The value that keeps growing along a sample of a path's states, if any. */
+/**
+ * The value that keeps growing along a sample of a path's states, if any. Where `ticks` bounds the time, it bounds each
+ * value that needs time to grow, so only the tick with the most steps is examined.
+ */
 export function growthOnPath(space: MachineSpace, trail: readonly number[]): Growth | undefined {
-  return growthAlong(trail.map((index) => growingParts(space.columns, space.row(index))));
+  const column = space.columns.times?.ticksColumn;
+  const byTick = Map.groupBy(trail, (index) => column !== undefined && space.row(index)[column]);
+  const [longest = []] = [...byTick.values()].sort((a, b) => b.length - a.length);
+  return growthAlong(longest.map((index) => growingParts(space.columns, space.row(index))));
 }
 
 /** A value that keeps growing across the discovered states of some node, if any. */
 export function growthInNodes(space: MachineSpace): Growth | undefined {
   const { columns } = space;
+  // The states of a node do not tell whether time has passed between them.
+  if (columns.times?.ticksColumn !== undefined) return undefined;
   const initial = space.row(0);
   for (const { index } of columns.instance.nodes) {
     const count = columns.moves.stateCountOf(index);

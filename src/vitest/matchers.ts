@@ -157,7 +157,7 @@ export const matchers = {
       if (verdict === 'holds') return fuzzSummary(result, system, io);
       return sections(
         violations[0] && shrunkFailureText(system, violations[0], this),
-        summaryText(verdict, describeVerdict(result), [], io),
+        summaryText(verdict, describeVerdict(result, system), [], io),
       );
     };
     return resultOf(result.verdict, this, message, fuzzCaveats(result, system));
@@ -184,7 +184,7 @@ export const matchers = {
       const { verdict, reason } = result;
       const summary = summaryText(
         verdict,
-        describeRunVerdict(result),
+        describeRunVerdict(result, system),
         [
           ['Reason', verdict !== 'violated' && reason],
           ['Limits', verdict === 'holds' && cut],
@@ -227,7 +227,9 @@ function walkResult(
         holds: 'holds: no property was violated in this walk',
         violated: `violated in this walk: ${property}`,
         unknown:
-          reason === undefined ? nothingEvaluatedMessage('in this walk') : `unknown: ${reason}`,
+          reason === undefined
+            ? nothingEvaluatedMessage('in this walk', system)
+            : `unknown: ${reason}`,
       };
       return sections(
         verdict === 'violated' &&

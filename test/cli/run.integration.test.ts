@@ -380,8 +380,8 @@ test.each(['run two-phase-commit --seed 1', 'run two-phase-commit --seed 1 --run
   '%s lists the properties that only a check evaluates',
   async (line) => {
     const { out } = await counterpoint(splitArguments(line));
-    expect(out).toMatch(
-      /^Not evaluated in a run \(use check\): AC4 non-triviality, AC5 termination.$/m,
+    expect(out.replace(/\s+/g, ' ')).toContain(
+      'Not evaluated in a run: AC4 non-triviality (use check); AC5 termination (runs test `settled` instead).',
     );
   },
 );

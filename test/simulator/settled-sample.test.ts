@@ -46,5 +46,7 @@ test.each<readonly [string, string, AnySystem]>([
 test('the result claims nothing about the property itself', () => {
   const result = fuzz(system, { runs: 10 });
   expect(result.properties.map(({ name }) => name)).toEqual(['a run reaches `settled`']);
-  expect(describeVerdict(result)).toContain('`settled` was sampled, and not the progress property');
+  expect(describeVerdict(result, system)).toContain(
+    '`settled` was sampled, and not the progress property',
+  );
 });

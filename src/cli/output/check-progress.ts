@@ -1,5 +1,5 @@
 /** The progress of a check: its phase, how far that has come, and each bound as it is proved. */
-import { type Growth, isNotable } from '../../checker/growth.ts';
+import { type Growth, isLogLength, isNotable } from '../../checker/growth.ts';
 import type { Progress } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { formatSettings } from '../../reports/verdict/phrases.ts';
@@ -45,8 +45,13 @@ export function checkProgress(
   };
 }
 
-const describeGrowth = ({ value, from, to }: Growth): string =>
-  `Growing: ${value} rose from ${from} to ${formatCount(to)}; if it has no bound, the search cannot finish`;
+function describeGrowth(growth: Growth): string {
+  const { value, from, to } = growth;
+  const advice = isLogLength(growth)
+    ? '. Save state that is overwritten with `replaceRecords`'
+    : '';
+  return `Growing: ${value} rose from ${from} to ${formatCount(to)}; if it has no bound, the search cannot finish${advice}`;
+}
 
 const purposes: Readonly<Record<string, string>> = {
   stuck: ' for a stuck process',

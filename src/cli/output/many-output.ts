@@ -127,7 +127,12 @@ export function manyText(
       (notes ?? '').replace(/^\n/, ''),
     violations.join('') + (trace === undefined ? '' : describeTraceFile(trace, file, width)),
     commandsText([['Reproduce', command]], io),
-    summaryText(worse.verdict, describeManyVerdict(worse) + sideNote(worse), closing, io),
+    summaryText(
+      worse.verdict,
+      describeManyVerdict(worse, worse === many ? system : undefined) + sideNote(worse),
+      closing,
+      io,
+    ),
   );
 }
 
@@ -212,10 +217,10 @@ function listLines(
   return shown.map((item) => wrapText(`- ${item}`, width, 2, 2));
 }
 
-export const describeManyVerdict = (many: ManyRuns): string =>
-  verdictText(many) + noEffectInRunsClause(many.inertRuns, many.runs);
+export const describeManyVerdict = (many: ManyRuns, system?: AnySystem): string =>
+  verdictText(many, system) + noEffectInRunsClause(many.inertRuns, many.runs);
 
-function verdictText(many: ManyRuns): string {
+function verdictText(many: ManyRuns, system?: AnySystem): string {
   const { verdict, properties, runs, asked, violations } = many;
   const stopNote = runs < asked ? `; stopped, ${formatCount(asked)} were requested` : '';
   switch (verdict) {
@@ -231,7 +236,7 @@ function verdictText(many: ManyRuns): string {
       if (runs === 0)
         return 'unknown: stopped too early; runs are aggregated in batches, and no batch was complete';
       if (runs === asked && evaluatesNothing(properties))
-        return nothingEvaluatedMessage(`in ${describeRunCount(runs)}`);
+        return nothingEvaluatedMessage(`in ${describeRunCount(runs)}`, system);
       if (runs < asked)
         return `unknown: stopped after ${formatCount(runs)} of ${pluralize(asked, 'run')}, none of which violated a property`;
       return many.doubt === undefined

@@ -157,7 +157,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
     entriesText(ending, io) +
       summaryText(
         verdict,
-        describeRunVerdict(result, output.preset),
+        describeRunVerdict(result, output.system, output.preset),
         violated === undefined
           ? [
               ...caveatEntries(result, verdict),

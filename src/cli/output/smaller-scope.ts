@@ -5,6 +5,7 @@ import type { Growth } from '../../checker/growth.ts';
 import type { CheckResult } from '../../index.ts';
 import { wrapText } from '../../reports/text/layout.ts';
 import { ranOutOfBudget } from '../../reports/verdict/evidence.ts';
+import { fuzzAdvice } from '../../reports/verdict/fuzz-advice.ts';
 import type { Entry } from '../../reports/verdict/phrases.ts';
 import { hasOnlyProofs, leastUnproved } from '../../reports/verdict/proved-bounds.ts';
 import type { CheckChanges } from '../../reports/verdict/repeated-check.ts';
@@ -15,7 +16,7 @@ import type { CheckDetails } from './check-details.ts';
 
 export function smallerScopeHint(
   result: CheckResult,
-  { typed, hasStages }: { readonly typed: string; readonly hasStages: boolean },
+  { typed, hasStages, system }: Pick<CheckDetails, 'typed' | 'hasStages' | 'system'>,
   { width, commandName }: Pick<Io, 'width' | 'commandName'>,
 ): string {
   if (!ranOutOfBudget(result)) return '';
@@ -33,7 +34,10 @@ export function smallerScopeHint(
   });
   const faultsHint = faults.length === 0 ? '' : `, or fewer faults (--scope ${faults.join(' ')})`;
   const sizeHint = `A smaller configuration may finish: fewer nodes or operations${faultsHint}.`;
-  return `\n${wrapText(`${sizeHint} If it is still too large, use fuzz.`, width)}`;
+  // A transition system has no runs.
+  const fuzzHint =
+    system.kind === 'system' ? ` If it is still too large, ${fuzzAdvice(system)}.` : '';
+  return `\n${wrapText(sizeHint + fuzzHint, width)}`;
 }
 
 const pollingHint = 'a loop that polls keeps a check from finishing, so wait with block() instead.';

@@ -3,6 +3,7 @@
 import type { Sampling } from '../../checker/walks/sampling.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { paint, paintVerdict, wrapText } from '../../reports/text/layout.ts';
+import { lacksSettled } from '../../reports/verdict/fuzz-advice.ts';
 import {
   boundedProofs,
   provesWholeScope,
@@ -53,7 +54,7 @@ export function stagesText(
             `Fuzzing found no violation within the bounds in ${pluralize(fuzzing.runs, 'run')} (${pluralize(fuzzing.steps, 'step')}).`,
           (sampling ?? fuzzing) &&
             sampling?.foundBy === undefined &&
-            'Sampling proves nothing; fuzz tries more.',
+            `Sampling proves nothing; fuzz tries more${system.kind === 'system' && lacksSettled(system) ? ', and tests progress if you declare `settled`' : ''}.`,
         ]
           .filter(Boolean)
           .join(' ');

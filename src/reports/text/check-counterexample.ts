@@ -1,6 +1,7 @@
 /** The counterexample that `check` prints. */
 import { isSafety } from '../../checker/config.ts';
-import type { AnySystem, AnyTransitionSystem, StatePath } from '../../index.ts';
+import type { AnySystem, AnyTransitionSystem, CheckResult, StatePath } from '../../index.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { ExplainedReplay } from '../story/causes.ts';
 import { type CheckEvidence, reportedProperty } from '../verdict/evidence.ts';
 import { pluralize } from '../verdict/phrases.ts';
@@ -40,7 +41,13 @@ export function counterexampleText(
     isShortest && ((result.complete && result.symbolic !== true) || isSafety(kind))
       ? 'Shortest counterexample'
       : 'Counterexample';
-  if (explained !== undefined) return failureText(explained, { title, locate, showsAllSteps }, io);
+  if (explained !== undefined)
+    return sections(
+      failureText(explained, { title, locate, showsAllSteps }, io),
+      system.kind === 'system' &&
+        !system.fairRestarts &&
+        restartAdvice(explained, result, io.width),
+    );
   const declared = (system.properties ?? []) as readonly { name: string; description?: string }[];
   const meaning = declared.flatMap((each) => (each.name === name ? (each.description ?? []) : []));
   const heading = failureHeading(name, locate(name), meaning, io);
@@ -55,6 +62,22 @@ export function counterexampleText(
     heading,
     `${title} (${pluralize(path.steps.length, 'step')}):\n${visible.join('\n')}`,
     lassoText(path, io.width),
+  );
+}
+
+/** For an endless execution in which a node stays down, although the scope allows its restart. */
+function restartAdvice(
+  { about, trace, end }: ExplainedReplay,
+  { scope }: CheckResult,
+  width: number,
+): string {
+  const restarts = trace.filter(({ decision }) => decision.type === 'restart').length;
+  if (about?.loopsFrom === undefined || restarts >= (scope?.restarts ?? 0)) return '';
+  const down = [...new Set(end.all.map(({ node }) => node))].filter((node) => !end.isUp(node));
+  if (down.length === 0) return '';
+  return wrapText(
+    `${joinWithAnd(down)} ${down.length === 1 ? 'stays' : 'stay'} down forever: a restart is allowed, but not assumed. If crashed nodes always come back, add \`fairRestarts: true\` to the system.`,
+    width,
   );
 }
 

@@ -33,7 +33,7 @@ export function fuzzSummary(result: FuzzResult, system: AnySystem, io: Terminal)
   const { seed, runs, verdict, violations } = result;
   return summaryText(
     verdict,
-    describeVerdict(result),
+    describeVerdict(result, system),
     [
       ['Warning', verdict === 'holds' && describeSampleGaps(system, result)],
       [

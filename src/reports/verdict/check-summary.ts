@@ -48,7 +48,7 @@ export function summaryEntries(
             stage === undefined &&
             !provesOnlySafety(result) &&
             system.kind === 'system' &&
-            whyNoBoundedProof(result, stages),
+            whyNoBoundedProof(result, stages, system),
         ]
           .filter(Boolean)
           .join('; '),

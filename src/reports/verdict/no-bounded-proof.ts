@@ -3,10 +3,13 @@
 import { isSafety } from '../../checker/config.ts';
 import type { CheckResult } from '../../checker/index.ts';
 import type { Stage } from '../../model/system/stage.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import { fuzzAdvice } from './fuzz-advice.ts';
 
 export function whyNoBoundedProof(
   { scope, timing, calls, properties, growth }: CheckResult,
   stages: readonly (Pick<Stage, 'scope'> & { readonly growth?: CheckResult['growth'] })[],
+  system: AnySystem,
 ): string | false {
   if (scope === undefined || calls !== undefined || properties.length === 0) return false;
   if (properties.some(({ provedWithin }) => provedWithin)) return false;
@@ -14,7 +17,7 @@ export function whyNoBoundedProof(
   if (timing === 'timed')
     return `rising bounds do not apply to timed timing, so bound ${value} in the machines, or the time with --scope ticks=${Math.ceil((scope.ticks ?? 40) / 2)}`;
   if (properties.every(({ kind }) => !isSafety(kind) || kind === 'reachable'))
-    return `rising bounds apply only to safety properties, so bound ${value} in the machines, or use fuzz`;
+    return `rising bounds apply only to safety properties, so bound ${value} in the machines, or ${fuzzAdvice(system)}`;
   const smallest = stages.find((stage) => stage.scope?.timeouts !== undefined);
   if (smallest === undefined)
     return 'rising bounds prove nothing about this system with these options';

@@ -1,5 +1,6 @@
 /** What qualifies the verdict of a single property. */
 import type { AnySystem, CheckResult, PropertyVerdict } from '../../index.ts';
+import { goalsOf, lacksSettled } from './fuzz-advice.ts';
 
 /** A note that qualifies a property's verdict, such as why it is unknown or vacuous. */
 export function propertyNote({
@@ -43,12 +44,17 @@ export function withConstantData({ properties, remarks = [], schedules }: CheckR
 
 /** Lists the properties that no run evaluated. */
 export function describeNotEvaluated(
-  { properties }: AnySystem,
+  system: AnySystem,
   verdicts: readonly PropertyVerdict[],
 ): string {
-  const names = (properties as readonly { readonly name: string }[])
+  const names = (system.properties as readonly { readonly name: string }[])
     .map(({ name }) => name)
     .filter((name) => !verdicts.some((propertyVerdict) => propertyVerdict.name === name));
-  if (names.length === 0) return '';
-  return `Not evaluated in a run (use check): ${names.join(', ')}.`;
+  const goals = goalsOf(system);
+  const ofGoals = lacksSettled(system)
+    ? 'declare `settled` to test progress'
+    : 'runs test `settled` instead';
+  const groups = [...Map.groupBy(names, (name) => (goals.includes(name) ? ofGoals : 'use check'))];
+  const clauses = groups.map(([advice, group]) => `${group.join(', ')} (${advice})`);
+  return names.length === 0 ? '' : `Not evaluated in a run: ${clauses.join('; ')}.`;
 }

@@ -1,20 +1,25 @@
 /** The verdict line of simulated runs. It states what the runs did not exercise, so that `holds` is never vacuous. */
 
-import type { PropertyVerdict, Run } from '../../index.ts';
+import type { AnySystem, PropertyVerdict, Run } from '../../index.ts';
 import { queueOrderClause } from '../../model/system/caveats.ts';
 import { lateWritesClause } from '../../model/system/late-writes.ts';
 import { evaluatesNothing } from '../../simulator/verdicts/evidence.ts';
 import { settledSample } from '../../simulator/verdicts/settled-sample.ts';
 import { noEffectClause } from '../story/inert-text.ts';
+import { lacksSettled } from './fuzz-advice.ts';
 import { formatCount, pluralize } from './phrases.ts';
 
 /** The verdict line for when no property was evaluated. `context` is `in this run` or `on this path`. */
-export function nothingEvaluatedMessage(context: string): string {
-  return `unknown: no property was evaluated ${context}; add an invariant, or use \`check\` for properties of all runs`;
+export function nothingEvaluatedMessage(context: string, system?: AnySystem): string {
+  const advice =
+    system !== undefined && lacksSettled(system)
+      ? 'declare `settled`, which says when the work is done, and `blocked`, which says when the system may wait'
+      : 'add an invariant, or use `check` for properties of all runs';
+  return `unknown: no property was evaluated ${context}; ${advice}`;
 }
 
-export const describeRunVerdict = (run: Run, preset?: string): string =>
-  verdictText(run) + noEffectClause(run, preset);
+export const describeRunVerdict = (run: Run, system?: AnySystem, preset?: string): string =>
+  verdictText(run, system) + noEffectClause(run, preset);
 
 /** Whether the system has finished its work undisturbed, and marked no response. Then availability cannot be measured. */
 export function marksNoResponse({ outcome, metrics, continuation }: Run): boolean {
@@ -29,7 +34,7 @@ export function marksNoResponse({ outcome, metrics, continuation }: Run): boolea
 
 export const unmarkedText = "no process has emitted mark('returned')";
 
-function verdictText(run: Run): string {
+function verdictText(run: Run, system?: AnySystem): string {
   const { verdict, properties, metrics, audit } = run;
   const noResponseNote = (conjunction: string) =>
     marksNoResponse(run)
@@ -41,7 +46,7 @@ function verdictText(run: Run): string {
   if (audit?.vacuity !== undefined) return 'unknown: this run is vacuous';
   if (verdict === 'unknown')
     return evaluatesNothing(properties)
-      ? nothingEvaluatedMessage(`in this run${noResponseNote('and')}`)
+      ? nothingEvaluatedMessage(`in this run${noResponseNote('and')}`, system)
       : `unknown: nothing was violated, but not every property could be evaluated${noResponseNote('and')}`;
   const violated = violatedNames(properties);
   if (violated.length === 0) return `violated: the run is stuck${noResponseNote('and')}`;
