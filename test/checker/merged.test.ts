@@ -48,7 +48,7 @@ test('a check reports that it dropped an identical message, unless the copy limi
   expect(check(system, { stopAtViolation: false, scope: { copies: 1 } })).toMatchObject({
     merged: true,
   });
-  expect(check(system, { stopAtViolation: false })).toMatchObject({
+  expect(check(system, { stopAtViolation: false, scope: { copies: 2 } })).toMatchObject({
     verdict: 'violated',
     merged: false,
   });

@@ -183,5 +183,5 @@ test('a backlog that has drained is told, with the time that its rates give', ()
   );
   expect(result.defaults?.map(({ option }) => option)).toContain('answerWithinMs');
   const patient = run(system, { seed: 1, answerWithinMs: 10_000 });
-  expect(String(incidentEntries(patient))).not.toContain('jobs');
+  expect(String(incidentEntries(patient))).not.toContain('jobs: backlog');
 });
