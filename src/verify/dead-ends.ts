@@ -4,8 +4,12 @@ import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
 import { resolveConfig } from '../checker/config.ts';
 import { type Declined, searchEmptiedStates } from '../checker/emptied/emptied-states.ts';
 import { measureWork } from '../checker/search/budget.ts';
+import { withNote } from '../checker/with-remark.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Searcher } from './searcher.ts';
+
+const widerNetwork =
+  'The proof also judges the states that duplicates and any order would allow, and counts those. A step that happens only there is not listed as unused.';
 
 export class DeadEnds {
   readonly #system: AnySystem;
@@ -50,8 +54,9 @@ export class DeadEnds {
       const row = rows.find(({ name }) => name === own.name) ?? own;
       return row.verdict === 'unknown' ? { ...row, exercised: own.exercised } : row;
     });
-    if (found.verdict === 'violated' || properties.every(({ verdict }) => verdict === 'holds'))
-      return { ...found, properties };
+    if (found.verdict === 'violated') return { ...found, properties };
+    if (properties.every(({ verdict }) => verdict === 'holds'))
+      return withNote({ ...found, properties }, 'unordered-links', widerNetwork);
     const assumptions = rows.some(({ verdict }) => verdict === 'holds') && found.assumptions;
     return { ...unfinished, properties, ...(assumptions && { assumptions }) };
   }

@@ -37,37 +37,41 @@ export function judge(
 ) {
   const cached = space.properties.find(({ name }) => name === claim.name) as AlwaysPossible<Cursor>;
   const states = [...Array(space.size).keys()];
+  const paths = new Paths(space, config);
   const ways = new Map<string, Way>();
-  const suspects = new Set<number>();
   let unfinished = 0;
-  // The late states come first, since the ways from earlier ones end there.
-  for (const index of states.toReversed()) {
+  const isSuspect = (index: number | undefined): boolean => {
     pollBudget(2);
-    if (cached.from?.(space.view(index)) === false) continue;
+    if (index === undefined || cached.from?.(space.view(index)) === false) return false;
     const row = space.row(index);
     const key = row.join();
-    let way = ways.get(key);
-    if (way === undefined) {
-      way = wayFrom(space.columns.state(row));
-      ways.set(key, way);
-      if (way === 'unfinished') unfinished++;
+    if (!ways.has(key)) {
+      ways.set(key, wayFrom(space.columns.state(row)));
+      if (ways.get(key) === 'unfinished') unfinished++;
     }
-    if (way === 'none') suspects.add(index);
-    if (unfinished === maxUnfinished) break;
-  }
-  const paths = new Paths(space, config);
-  // A path through an earlier suspect replays no better than the path to that one.
-  const firstSuspects = [...suspects]
-    .reverse()
-    .filter((index) => !suspects.has(paths.parentOf(index) ?? -1));
-  for (const index of firstSuspects.slice(0, maxReplays)) {
+    return ways.get(key) === 'none';
+  };
+  const confirm = (index: number) => {
     const path = paths.toEmptied(index);
-    const confirmed = path && confirmedDeadEnd(config, options, claim.name, path);
+    return path && confirmedDeadEnd(config, options, claim.name, path);
+  };
+  const isGivenUp = () => unfinished >= maxUnfinished;
+  // The late states come first, since the ways from earlier ones end there.
+  const last = states.findLast((index) => !isGivenUp() && isSuspect(index));
+  if (last !== undefined) {
+    let replays = 0;
+    // An early suspect has a short path. One that leads through another suspect replays no better than the path to that.
+    for (let index = 0; index < last && replays < maxReplays && !isGivenUp(); index++) {
+      if (!isSuspect(index) || isSuspect(paths.parentOf(index))) continue;
+      replays++;
+      const confirmed = confirm(index);
+      if (confirmed) return confirmed;
+    }
+    const confirmed = confirm(last);
     if (confirmed) return confirmed;
   }
-  if (unfinished === maxUnfinished || (unfinished > 0 && isWhole))
-    return undecided(claim, 'no way found');
-  if (!isWhole || suspects.size > 0) return undecided(claim, 'unfinished');
+  if (isGivenUp() || (unfinished > 0 && isWhole)) return undecided(claim, 'no way found');
+  if (!isWhole || last !== undefined) return undecided(claim, 'unfinished');
   if ([...ways.values()].some((way) => way !== 'found')) return undecided(claim, 'bounds');
   // A duplicate alone may make the property apply, so that takes a path of the declared network.
   const applying = states.filter((index) => isExercised(cached, space.view(index)));
