@@ -134,16 +134,6 @@ describe('the request', () => {
     expect([numberOf(figures.p50Ms), numberOf(figures.survivedCrashes)]).toEqual([12, 0]);
   });
 
-  test('is shown as a mix if its declaration varies', () => {
-    const operation = (nth: number) => ({ type: nth % 4 === 0 ? 'PUT' : 'GET' });
-    const { mix } = rowOf('a', declaring(majority, { operation }), fixed);
-    const parts = mix.map((one) => [one.operation, one.percent, numberOf(one.p50Ms)]);
-    expect(parts.sort()).toEqual([
-      ['GET', 75, 10],
-      ['PUT', 25, 12],
-    ]);
-  });
-
   test('of a one-shot system comes late, unless it then aborts', () => {
     const timesOf = (system: AnySystem) =>
       rowOf('a', system).replayable.map(({ fromMs }) => fromMs);

@@ -84,7 +84,7 @@ function requestOf({ mix, operation, experiment }: Measurement): string {
   const own = `${operation}${isChosen ? ' (the costliest)' : ''}`;
   if (mix.length === 0) return own;
   const shares = mix.map((one) => `${one.percent}\u00a0% ${one.operation}`).join(', ');
-  return experiment.workload?.mix ? `${shares}; idle cost and faults: ${own}` : shares;
+  return `${shares}; idle cost and faults: ${own}`;
 }
 
 function runsOf({ latencyRuns: { count, requests, clients }, experiment }: Measurement): string {

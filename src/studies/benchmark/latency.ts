@@ -57,7 +57,7 @@ export function measureLatency(testbed: Testbed, load: Load) {
       p50Ms: percentile(0.5, (one) => selects(one) && one.region === region),
     }));
 
-  const mix = mixOf(testbed, all).map((share) => {
+  const mix = mixOf(testbed).map((share) => {
     const selects: Selection = ({ types }) => types.join('+') === share.operation;
     return { ...share, ...percentiles(selects), byRegion: byRegion(selects) };
   });
@@ -140,19 +140,15 @@ function regionsOf({ deployment }: Experiment, requests: readonly TimedRequest[]
   return [...new Set(listed)].filter((region) => used.has(region));
 }
 
-/** The shares of the operations: those of the workload's mix, or those that `benchmark.operation` has given if it varies. */
-function mixOf(testbed: Testbed, requests: readonly TimedRequest[]) {
-  const hasMix = testbed.experiment.workload?.mix !== undefined;
-  const entries = hasMix
-    ? workloadKindsOf(testbed)
-    : requests.map(({ types }) => ({ types, weight: 1 }));
+/** The shares of the operations in the workload's mix. */
+function mixOf(testbed: Testbed) {
+  const entries = testbed.experiment.workload?.mix ? workloadKindsOf(testbed) : [];
   const byName = Map.groupBy(entries, ({ types }) => types.join('+'));
-  if (!hasMix && byName.size < 2) return [];
   const total = sumOf(entries, ({ weight }) => weight);
   return Array.from(byName, ([operation, own]) => {
     const weight = sumOf(own, (one) => one.weight);
     const percent = Number(((100 * weight) / total).toPrecision(3));
-    return { operation, percent, ...(hasMix && { weight }) };
+    return { operation, percent, weight };
   });
 }
 
