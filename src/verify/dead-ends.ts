@@ -8,8 +8,13 @@ import { withNote } from '../checker/with-remark.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Searcher } from './searcher.ts';
 
-const widerNetwork =
-  'The proof also judges the states that duplicates and any order would allow, and counts those. A step that happens only there is not listed as unused.';
+/** A proof with duplicates may take steps that the declared network never enables. */
+export const onWiderNetwork = (proof: CheckResult): CheckResult =>
+  withNote(
+    proof,
+    'unordered-links',
+    'The proof also covers the states that duplicates and any order would allow, and counts those. A step that happens only there is not listed as unused.',
+  );
 
 export class DeadEnds {
   readonly #system: AnySystem;
@@ -56,7 +61,7 @@ export class DeadEnds {
     });
     if (found.verdict === 'violated') return { ...found, properties };
     if (properties.every(({ verdict }) => verdict === 'holds'))
-      return withNote({ ...found, properties }, 'unordered-links', widerNetwork);
+      return onWiderNetwork({ ...found, properties });
     const assumptions = rows.some(({ verdict }) => verdict === 'holds') && found.assumptions;
     return { ...unfinished, properties, ...(assumptions && { assumptions }) };
   }

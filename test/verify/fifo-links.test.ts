@@ -5,8 +5,8 @@ import { assign, emit } from 'xstate';
 import { measureWork } from '../../src/checker/search/budget.ts';
 import {
   type AnySystem,
-  alwaysPossible,
   check,
+  eventually,
   invariant,
   type Property,
   type RunFile,
@@ -196,7 +196,7 @@ test('a bounded proof names the states beyond it', () => {
 });
 
 full.test('a property that is proved for the whole scope holds beside an open one', () => {
-  const properties = [...below(1), alwaysPossible('idle', (view: View) => countOf(view) === 0)];
+  const properties = [...below(1), eventually('idle', (view: View) => countOf(view) === 0)];
   const { verdict, result } = verify(pair(resends, {}, { properties }), { maxStates: 1 });
   expect([verdict, ...result.properties.map((one) => one.verdict)]).toEqual([
     'unknown',

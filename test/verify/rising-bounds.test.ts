@@ -9,6 +9,7 @@ import {
   type AnySystem,
   alwaysPossible,
   check,
+  eventually,
   invariant,
   type RunFile,
   reachable,
@@ -138,9 +139,7 @@ full.test('an uncut proof gives holds only with all declared faults and properti
   expect(verdictOf({})).toBe('holds');
   expect(verdictOf({ scope: { partitions: 1 } })).toBe('unknown');
   expect(verdictOf({ properties: [...below(1), reachable('never', () => false)] })).toBe('unknown');
-  expect(verdictOf({ properties: [...below(1), alwaysPossible('any', () => true)] })).toBe(
-    'unknown',
-  );
+  expect(verdictOf({ properties: [...below(1), eventually('any', () => true)] })).toBe('unknown');
 });
 
 full.test('a goal that needs a fault is not refuted by a search with fewer faults', () => {
