@@ -5,6 +5,7 @@ import type { Property } from '../model/system/property.ts';
 import {
   type AnyTransitionSystem,
   type Successor,
+  unfrozenSteps,
   withPurityChecks,
 } from '../model/system/transition-system.ts';
 import {
@@ -19,10 +20,11 @@ import { toStatePath } from './counterexample.ts';
 import { growthAlong } from './growth.ts';
 import { unsavableError } from './saved-check.ts';
 import { labelClasses, progressClass } from './search/fairness.ts';
-import { search } from './search/search.ts';
+import { type SearchOptions, type SearchResult, search } from './search/search.ts';
 import { labelShape } from './search/shapes.ts';
 import { withRestarts } from './search-mode.ts';
-import { keyedSpace } from './states/keyed-space.ts';
+import { type KeyedSpace, keyedSpace, StateWasMutated } from './states/keyed-space.ts';
+import { sharedParts } from './states/shared-parts.ts';
 import { KeyedSymmetry } from './symmetry/keyed-symmetry.ts';
 import { type SymmetricSets, symmetricSets } from './symmetry/symmetric-sets.ts';
 
@@ -30,11 +32,28 @@ export function checkTransitionSystem(
   system: AnyTransitionSystem,
   options: ValidatedOptions,
 ): CheckResult {
-  return withRestarts(system.name, options, () => runCheck(system, options));
+  const run = (freezes: boolean) =>
+    withRestarts(system.name, options, () => runCheck(system, options, freezes));
+  try {
+    return run(false);
+  } catch (error) {
+    if (!(error instanceof StateWasMutated)) throw error;
+  }
+  // A write to a frozen state throws at once, so this search names the function and the state.
+  run(true);
+  throw new UserError(
+    `a function of "${system.name}" mutates a state, which other states share; derive new states only from the given one: { ...state, count: state.count + 1 }`,
+    'invalid-machine',
+  );
 }
 
-function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): CheckResult {
-  const system = withPurityChecks(declared);
+function runCheck(
+  declared: AnyTransitionSystem,
+  options: ValidatedOptions,
+  freezes: boolean,
+): CheckResult {
+  const toCompared = sharedParts(`a state of "${declared.name}"`);
+  const system = withPurityChecks(declared, () => toCompared);
   const parameters = parameterValues(
     system.parameters ?? {},
     options.parameters ?? {},
@@ -71,10 +90,12 @@ function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): Che
   );
   const selected = requested.filter(({ kind }) => options.safetyOnly !== true || isSafety(kind));
   const properties = selected.map((property) => orbits?.property(property) ?? property);
-  const space = orbits?.space() ?? keyedSpace({ ...system, properties: selected }, parameters);
+  const unfrozen = freezes ? undefined : unfrozenSteps(declared, parameters);
+  const space =
+    orbits?.space() ?? keyedSpace({ ...system, properties: selected }, parameters, unfrozen);
   const growthOf = (trail: readonly number[]) =>
     growthAlong(trail.map((index) => space.view(index)));
-  const result = search(space, properties, {
+  const result = searchIntact(space, properties, {
     ...searchOptions(options, labelShape, ({ label }) => label),
     growthAlong: growthOf,
     forbids: () => false,
@@ -106,6 +127,22 @@ function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): Che
     skipped,
     notAsked: skipped,
   };
+}
+
+/** Searches the space. A mutation comes before any result or other error, since it may be their cause. */
+function searchIntact(
+  space: KeyedSpace,
+  properties: readonly Property<unknown>[],
+  options: SearchOptions<Successor<unknown>, unknown>,
+): SearchResult<Successor<unknown>> {
+  let suspects: 'all' | 'unexpanded' = 'all';
+  try {
+    const result = search(space, properties, options);
+    suspects = 'unexpanded';
+    return result;
+  } finally {
+    space.assertIntact?.(suspects);
+  }
 }
 
 function symmetryOf(

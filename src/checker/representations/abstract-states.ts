@@ -28,8 +28,8 @@ export interface StateTable {
   readonly sizeOf: (id: number) => number;
   /** The steps from a state; undefined if it was not expanded. */
   steps(id: number): readonly NumberedStep[] | undefined;
-  /** The id of a state, or undefined if it has none. `expected` is a likely id, which is tried first. */
-  find(state: unknown, expected: number | undefined): number | undefined;
+  /** The id of a state, or undefined if it has none. */
+  find(state: unknown): number | undefined;
 }
 
 interface StatePredicate {
@@ -51,8 +51,8 @@ export function abstractRepresentations(
   const keyOfStep = ({ target, label }: NumberedStep): number | string =>
     system.fairness === undefined ? target : `${target} ${label}`;
 
-  const resolveStep = (id: number, state: unknown, step: Successor<unknown>, likelyId?: number) => {
-    const target = table.find(step.state, likelyId);
+  const resolveStep = (id: number, state: unknown, step: Successor<unknown>) => {
+    const target = table.find(step.state);
     if (target === undefined) throw new RepresentationMismatch();
     if (target < 0) return { target, label: step.label };
     representations.note(target, step.state);
@@ -73,9 +73,7 @@ export function abstractRepresentations(
     const expected = table.steps(id);
     audit.spend(1 + (expected?.length ?? 0));
     if (expected === undefined) return;
-    const actual = [...system.next(state, parameters)].map((step, position) =>
-      resolveStep(id, state, step, expected[position]?.target),
-    );
+    const actual = [...system.next(state, parameters)].map((step) => resolveStep(id, state, step));
     if (!haveSameMembers(actual.map(keyOfStep), expected.map(keyOfStep)))
       throw new RepresentationMismatch();
   };

@@ -8,6 +8,7 @@ import { abstractRepresentations, type StateTable } from '../representations/abs
 import { Audit, RepresentationMismatch } from '../representations/audit.ts';
 import type { Representations } from '../representations/representations.ts';
 import { pollBudget } from '../search/budget.ts';
+import { DataIndex } from '../states/data-index.ts';
 import { asymmetryError, type SymmetricSets, type Transposition } from './symmetric-sets.ts';
 
 export interface Orbit {
@@ -21,16 +22,14 @@ export interface Orbit {
 
 export class PermutedStates {
   /** The interned states, indexed by id. */
-  readonly states: unknown[] = [];
+  readonly states: readonly unknown[];
+  readonly #index: DataIndex;
   readonly #system: AnyTransitionSystem;
   readonly #sets: SymmetricSets;
   readonly audit = new Audit();
   readonly #representations: Representations<unknown>;
   /** The expanded orbits, each identified by the id of its first state. */
   readonly #expanded = new Set<number>();
-  readonly #ids = new Map<string, number>();
-  /** Caches the ids of state objects that are looked up repeatedly. */
-  readonly #idByObject = new WeakMap<object, number>();
   readonly #orbits: Orbit[] = [];
   /** For each state id, the id of its image under each transposition. */
   readonly #images: (readonly number[])[] = [];
@@ -42,11 +41,13 @@ export class PermutedStates {
   ) {
     this.#system = system;
     this.#sets = sets;
+    this.#index = new DataIndex(`a state of "${system.name}"`);
+    this.states = this.#index.values;
     const boundsKey = (state: unknown): string =>
       `${system.constraint?.(state, parameters)} ${system.boundary?.(state, parameters)}`;
     const table: StateTable = {
       state: (stateId) => this.states[stateId],
-      sizeOf: (stateId) => this.#textOf(this.states[stateId]).length,
+      sizeOf: (stateId) => canonical(this.states[stateId]).length,
       steps: (stateId) =>
         this.#expanded.has(this.orbitOf(stateId).first)
           ? [...system.next(this.states[stateId], parameters)].map(({ label, state }) => ({
@@ -55,7 +56,7 @@ export class PermutedStates {
             }))
           : undefined,
       find: (state) => {
-        const stateId = this.#ids.get(this.#textOf(state));
+        const stateId = this.#index.find(state);
         if (stateId !== undefined && boundsKey(state) !== boundsKey(this.states[stateId]))
           throw new RepresentationMismatch();
         return stateId;
@@ -65,12 +66,9 @@ export class PermutedStates {
   }
 
   numberOf(state: unknown): number {
-    const cached = isObject(state) ? this.#idByObject.get(state) : undefined;
-    if (cached !== undefined) return cached;
-    const key = this.#textOf(state);
-    const id = this.#ids.get(key);
-    if (id === undefined) return this.#internOrbit(state, key);
-    this.#representations.note(id, state);
+    const id = this.#index.add(state);
+    if (id === this.#orbits.length) this.#internOrbit(id);
+    else if (!this.#index.wasIdentical) this.#representations.note(id, state);
     return id;
   }
 
@@ -128,56 +126,34 @@ export class PermutedStates {
     }
   }
 
-  #textOf(state: unknown): string {
-    return canonical(state, `a state of "${this.#system.name}"`);
+  /** Interns the rest of a new state's orbit. Forgets the whole orbit if the budget runs out meanwhile. */
+  #internOrbit(first: number): void {
+    try {
+      this.#addImages(first);
+    } catch (error) {
+      this.#index.truncate(first);
+      this.#images.length = first;
+      throw error;
+    }
+    const keys = this.states.slice(first).map((state) => canonical(deepFreeze(state)));
+    const least = keys.indexOf(keys.reduce((a, b) => (b < a ? b : a)));
+    const orbit = { first, end: this.states.length, least: first + least };
+    while (this.#orbits.length < orbit.end) this.#orbits.push(orbit);
   }
 
-  /**
-   * Interns the whole orbit of a new state and returns the state's id. Adds nothing if the budget runs out meanwhile.
-   */
-  #internOrbit(state: unknown, key: string): number {
+  #addImages(first: number): void {
+    const { states } = this;
     const { transpositions, permutations } = this.#sets;
-    const members = [{ state, key }];
-    const indexByKey = new Map([[key, 0]]);
-    const images: number[][] = [];
-    for (const member of members) {
+    for (let id = first; id < states.length; id++) {
       pollBudget();
-      if (members.length > permutations) this.#reject(state, 0);
-      images.push(
-        transpositions.map((transposition) => {
-          const image = this.#permute(member.state, transposition);
-          const text = this.#textOf(image);
-          const cached = indexByKey.get(text);
-          if (cached !== undefined) return cached;
-          indexByKey.set(text, members.length);
-          return members.push({ state: image, key: text }) - 1;
-        }),
+      if (states.length - first > permutations) this.#reject(states[first], 0);
+      this.#images.push(
+        transpositions.map((swap) => this.#index.add(this.#permute(states[id], swap))),
       );
     }
-    for (const [position, memberImages] of images.entries())
-      for (const [transposition, image] of memberImages.entries())
-        if (images[image]?.[transposition] !== position)
-          this.#reject(members[position]?.state, transposition);
-    return this.#add(members, images);
-  }
-
-  #add(
-    members: readonly { readonly state: unknown; readonly key: string }[],
-    images: readonly (readonly number[])[],
-  ): number {
-    const first = this.states.length;
-    let least = 0;
-    for (const [position, { key }] of members.entries())
-      if (key < (members[least]?.key ?? '')) least = position;
-    const orbit = { first, end: first + members.length, least: first + least };
-    for (const [position, { state, key }] of members.entries()) {
-      const id = this.states.push(deepFreeze(state)) - 1;
-      this.#ids.set(key, id);
-      if (isObject(state)) this.#idByObject.set(state, id);
-      this.#orbits.push(orbit);
-      this.#images.push((images[position] ?? []).map((image) => first + image));
-    }
-    return first;
+    for (let id = first; id < states.length; id++)
+      for (const [transposition, image] of this.images(id).entries())
+        if (this.images(image)[transposition] !== id) this.#reject(states[id], transposition);
   }
 
   #permute(state: unknown, { a, b }: Transposition): unknown {
@@ -193,8 +169,4 @@ export class PermutedStates {
       `applying \`permute\` twice does not restore ${canonical(state)}`,
     );
   }
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
 }

@@ -8,7 +8,7 @@ import { UserError } from '../data/errors.ts';
 import { withoutSideEffects } from './purity.ts';
 
 /** Whether the n-th call is repeated: true for powers of two. */
-function shouldRepeatCall(callNumber: number): boolean {
+export function shouldRepeatCall(callNumber: number): boolean {
   return (callNumber & (callNumber - 1)) === 0;
 }
 

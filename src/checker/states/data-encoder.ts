@@ -1,0 +1,167 @@
+/**
+ * Hashes plain data and writes its representation as bytes, in one pass. Equal values have the same hash. They have the
+ * same bytes if they also agree in key order, the sign of zero and aliasing. No encoding is a prefix of another.
+ */
+import { hasPlainPrototype } from '../../model/data/prototypes.ts';
+
+/** The codes of constants. From `zero` on, even codes are small integers, and odd ones are atoms. */
+const list = 0;
+const record = 1;
+const end = 2;
+const alias = 3;
+const hole = 4;
+const absent = 5;
+const nil = 6;
+const no = 7;
+const yes = 8;
+const minusZero = 9;
+const zero = 10;
+
+/** The limit of `canonical`, which takes deeper data to be cyclic. */
+const maxDepth = 1000;
+const maxMapSize = 2 ** 23;
+const maxChainLength = 16;
+const mask = 255;
+
+export class DataEncoder {
+  /** The encoding of the latest value is the first `length` of these. */
+  bytes = new Uint8Array(256);
+  length = 0;
+  hash = 0;
+  readonly #hasAliasing: boolean;
+  #isPlain = true;
+  /** The codes of strings and of numbers other than small integers, in several maps because each has a limited size. */
+  readonly #atoms = [new Map<string | number, number>()];
+  #atomCount = 0;
+  /** The string that was last written at each offset, and its code. States are much alike, so it mostly recurs. */
+  readonly #recentStrings = Array.from({ length: mask + 1 }, () => '');
+  readonly #recentCodes = new Int32Array(mask + 1).fill(this.#atom(''));
+  /** The objects of the latest value. Only equal ones can be aliases, so they are chained by hash, which beats a Map. */
+  readonly #objects: object[] = [];
+  #objectCount = 0;
+  /** The latest object of each bucket; and for each object, its bucket and the previous object in it. */
+  readonly #buckets = new Int32Array(mask + 1);
+  readonly #links: number[] = [];
+  /** The numbers of the objects whose chain was full. */
+  readonly #overflow = new Map<object, number>();
+
+  /** Without `hasAliasing`, the bytes do not show whether two parts are one object. */
+  constructor(hasAliasing: boolean) {
+    this.#hasAliasing = hasAliasing;
+  }
+
+  /** False if the value is not plain data. */
+  encode(value: unknown): boolean {
+    this.#isPlain = true;
+    this.#objectCount = 0;
+    if (this.#overflow.size > 0) this.#overflow.clear();
+    this.length = this.#write(value, 0, 0);
+    if (this.length <= this.bytes.length || !this.#isPlain) return this.#isPlain;
+    // A typed array ignores writes beyond its end.
+    this.bytes = new Uint8Array(2 * this.length);
+    return this.encode(value);
+  }
+
+  /** Writes a value at an offset and returns the next one. Leaves the value's hash in `hash`. */
+  #write(value: unknown, at: number, depth: number): number {
+    if (typeof value === 'object' && value !== null) return this.#writeObject(value, at, depth);
+    const code = this.#codeOf(value, at);
+    this.hash = code === minusZero ? zero : code;
+    return writeCode(this.bytes, at, code);
+  }
+
+  #writeObject(object: object, from: number, depth: number): number {
+    if (depth >= maxDepth) this.#isPlain = false;
+    if (!this.#isPlain) return from;
+    const { bytes } = this;
+    let at = from + 1;
+    let hash = 0;
+    if (Array.isArray(object)) {
+      bytes[from] = list;
+      for (let index = 0, { length } = object; index < length; index++) {
+        const element: unknown = object[index];
+        at = this.#write(element, at, depth + 1);
+        if (element === undefined && !(index in object)) bytes[at - 1] = hole;
+        hash = mix(hash, this.hash);
+      }
+    } else if (hasPlainPrototype(object)) {
+      bytes[from] = record;
+      for (const key in object) {
+        const name = this.#codeOfString(key, at);
+        at = this.#write(object[key as keyof object], writeCode(bytes, at, name), depth + 1);
+        // A sum, so that key order does not matter.
+        hash = (hash + mix(mix(name, 0), this.hash)) | 0;
+      }
+    } else this.#isPlain = false;
+    bytes[at++] = end;
+    // 30 bits, so that the field is never boxed.
+    this.hash = mix(hash, end) >> 2;
+    const earlier = this.#hasAliasing ? this.#earlierNumberOf(object) : -1;
+    return earlier < 0 ? at : writeCode(bytes, writeCode(bytes, at, alias), earlier);
+  }
+
+  #codeOf(value: unknown, at: number): number {
+    if (typeof value === 'string') return this.#codeOfString(value, at);
+    if (value === true) return yes;
+    if (value === false) return no;
+    if (typeof value === 'number' && (value << 6) >> 6 === value)
+      return Object.is(value, -0) ? minusZero : zero + 2 * ((value << 1) ^ (value >> 31));
+    if (value === null) return nil;
+    if (Number.isFinite(value)) return this.#atom(value as number);
+    if (value !== undefined) this.#isPlain = false;
+    return absent;
+  }
+
+  #codeOfString(string: string, at: number): number {
+    const slot = at & mask;
+    if (this.#recentStrings[slot] !== string) {
+      this.#recentStrings[slot] = string;
+      this.#recentCodes[slot] = this.#atom(string);
+    }
+    return this.#recentCodes[slot] as number;
+  }
+
+  #atom(value: string | number): number {
+    for (const atoms of this.#atoms) {
+      const known = atoms.get(value);
+      if (known !== undefined) return known;
+    }
+    const code = zero + 1 + 2 * this.#atomCount++;
+    if (this.#atoms.at(-1)?.set(value, code).size === maxMapSize) this.#atoms.push(new Map());
+    return code;
+  }
+
+  /** The number of the object that was just written, if it has occurred before in this value; otherwise -1. */
+  #earlierNumberOf(object: object): number {
+    const bucket = this.hash & mask;
+    const latest = this.#buckets[bucket] as number;
+    // The buckets are never cleared, so an entry may belong to an earlier value.
+    const head = latest < this.#objectCount && this.#links[2 * latest] === bucket ? latest : -1;
+    let chainLength = 0;
+    for (let at = head; at >= 0; at = this.#links[2 * at + 1] as number, chainLength++)
+      if (this.#objects[at] === object) return at;
+    const isFull = chainLength === maxChainLength;
+    if (isFull && this.#overflow.has(object)) return this.#overflow.get(object) as number;
+    const number = this.#objectCount++;
+    this.#objects[number] = object;
+    this.#links[2 * number] = bucket;
+    this.#links[2 * number + 1] = head;
+    if (isFull) this.#overflow.set(object, number);
+    else this.#buckets[bucket] = number;
+    return -1;
+  }
+}
+
+/** Writes seven bits a byte, and returns the next offset. */
+function writeCode(bytes: Uint8Array, from: number, code: number): number {
+  let at = from;
+  let rest = code;
+  for (; rest > 127; rest >>= 7) bytes[at++] = rest | 128;
+  bytes[at] = rest;
+  return at + 1;
+}
+
+export function mix(hash: number, part: number): number {
+  const product = (Math.imul(hash ^ part, 0x9e37_79b1) + 1) | 0;
+  return product ^ (product >>> 15);
+}
