@@ -37,3 +37,61 @@ test('equal values share an id, and are identical only if their exact encodings 
   fc.assert(property, { seed: 1, numRuns: 20, endOnFailure: true });
   expectIfPinned(alternatives).toBeGreaterThan(100);
 });
+
+test('exact indexes distinguish representations, and by contents ignore aliasing', () => {
+  const property = fc.property(fc.array(value, { minLength: 60 }), (values) => {
+    const exact = withExactKeys(() => new DataIndex('a value'));
+    const byContents = new DataIndex('a value', 'contents');
+    const contentsKey = (data: unknown) => withExactKeys(() => canonical(data));
+    for (const [index, keyOf] of [
+      [exact, exactKey],
+      [byContents, contentsKey],
+    ] as const) {
+      const keys = values.map(keyOf);
+      const distinct = [...new Set(keys)];
+      expect(values.map((one) => index.add(one))).toEqual(keys.map((key) => distinct.indexOf(key)));
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 10, endOnFailure: true });
+});
+
+test('any plain values are told apart, also after the index is truncated', () => {
+  const odd = fc.constantFrom<unknown>(
+    undefined,
+    [undefined],
+    Array(1),
+    2 ** 25,
+    -(2 ** 25),
+    'x'.repeat(70_000),
+    Array(70_000).fill(1),
+  );
+  const values = fc.array(fc.oneof({ arbitrary: fc.jsonValue({ maxDepth: 2 }), weight: 50 }, odd), {
+    minLength: 400,
+    maxLength: 500,
+  });
+  const property = fc.property(values, fc.nat(100), (all, count) => {
+    const index = new DataIndex('a value');
+    const ids = new Map<string, number>();
+    const expected = all.map((one) => ids.getOrInsert(canonical(one), ids.size));
+    expect(all.map((one) => index.add(one))).toEqual(expected);
+    index.truncate(count);
+    expect(all.map((one) => index.find(one))).toEqual(
+      expected.map((id) => (id < count ? id : undefined)),
+    );
+    expect(all.map((one) => index.add(one))).toEqual(expected);
+  });
+  fc.assert(property, { seed: 1, numRuns: 10, endOnFailure: true });
+});
+
+test('an alias is found among many equal objects', () => {
+  const index = new DataIndex('a value');
+  const objects = Array.from({ length: 300 }, () => ({}));
+  index.add([...objects, objects[200]]);
+  const isIdentical = (last: unknown) => index.add([...objects, last]) === 0 && index.wasIdentical;
+  expect([objects[200], objects[201], objects[0], {}].map(isIdentical)).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
+});

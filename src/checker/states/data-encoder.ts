@@ -33,15 +33,15 @@ export class DataEncoder {
   /** The codes of strings and of numbers other than small integers, in several maps because each has a limited size. */
   readonly #atoms = [new Map<string | number, number>()];
   #atomCount = 0;
-  /** The string that was last written at each offset, and its code. States are much alike, so it mostly recurs. */
+  /** A cache of strings and their codes, by length and outer characters, which is faster than the maps. */
   readonly #recentStrings = Array.from({ length: mask + 1 }, () => '');
   readonly #recentCodes = new Int32Array(mask + 1).fill(this.#atom(''));
   /** The objects of the latest value. Only equal ones can be aliases, so they are chained by hash, which beats a Map. */
-  readonly #objects: object[] = [];
+  #objects: object[] = [];
   #objectCount = 0;
   /** The latest object of each bucket; and for each object, its bucket and the previous object in it. */
   readonly #buckets = new Int32Array(mask + 1);
-  readonly #links: number[] = [];
+  #links = new Int32Array(2 * 256);
   /** The numbers of the objects whose chain was full. */
   readonly #overflow = new Map<object, number>();
 
@@ -53,24 +53,27 @@ export class DataEncoder {
   /** False if the value is not plain data. */
   encode(value: unknown): boolean {
     this.#isPlain = true;
+    // A new array, because storing young objects in an old one is slow.
+    this.#objects = new Array(this.#objectCount + 8);
     this.#objectCount = 0;
     if (this.#overflow.size > 0) this.#overflow.clear();
-    this.length = this.#write(value, 0, 0);
+    this.length = isObject(value) ? this.#writeObject(value, 0, 0) : this.#writePrimitive(value, 0);
     if (this.length <= this.bytes.length || !this.#isPlain) return this.#isPlain;
-    // A typed array ignores writes beyond its end.
+    // A typed array ignores writes beyond its end. An object takes at least two bytes, so the links fit if they do.
     this.bytes = new Uint8Array(2 * this.length);
+    this.#links = new Int32Array(2 * this.bytes.length);
     return this.encode(value);
   }
 
   /** Writes a value at an offset and returns the next one. Leaves the value's hash in `hash`. */
-  #write(value: unknown, at: number, depth: number): number {
-    if (typeof value === 'object' && value !== null) return this.#writeObject(value, at, depth);
-    const code = this.#codeOf(value, at);
+  #writePrimitive(value: unknown, at: number): number {
+    const code = this.#codeOf(value);
     this.hash = code === minusZero ? zero : code;
     return writeCode(this.bytes, at, code);
   }
 
-  #writeObject(object: object, from: number, depth: number): number {
+  /** Tests for objects in place, since V8 stops inlining calls in a function of this size. */
+  #writeObject(object: Fields, from: number, depth: number): number {
     if (depth >= maxDepth) this.#isPlain = false;
     if (!this.#isPlain) return from;
     const { bytes } = this;
@@ -80,15 +83,23 @@ export class DataEncoder {
       bytes[from] = list;
       for (let index = 0, { length } = object; index < length; index++) {
         const element: unknown = object[index];
-        at = this.#write(element, at, depth + 1);
+        at =
+          typeof element === 'object' && element !== null
+            ? this.#writeObject(element as Fields, at, depth + 1)
+            : this.#writePrimitive(element, at);
         if (element === undefined && !(index in object)) bytes[at - 1] = hole;
         hash = mix(hash, this.hash);
       }
     } else if (hasPlainPrototype(object)) {
       bytes[from] = record;
       for (const key in object) {
-        const name = this.#codeOfString(key, at);
-        at = this.#write(object[key as keyof object], writeCode(bytes, at, name), depth + 1);
+        const name = this.#codeOfString(key);
+        const field = object[key];
+        at = writeCode(bytes, at, name);
+        at =
+          typeof field === 'object' && field !== null
+            ? this.#writeObject(field as Fields, at, depth + 1)
+            : this.#writePrimitive(field, at);
         // A sum, so that key order does not matter.
         hash = (hash + mix(mix(name, 0), this.hash)) | 0;
       }
@@ -100,8 +111,8 @@ export class DataEncoder {
     return earlier < 0 ? at : writeCode(bytes, writeCode(bytes, at, alias), earlier);
   }
 
-  #codeOf(value: unknown, at: number): number {
-    if (typeof value === 'string') return this.#codeOfString(value, at);
+  #codeOf(value: unknown): number {
+    if (typeof value === 'string') return this.#codeOfString(value);
     if (value === true) return yes;
     if (value === false) return no;
     if (typeof value === 'number' && (value << 6) >> 6 === value)
@@ -112,8 +123,10 @@ export class DataEncoder {
     return absent;
   }
 
-  #codeOfString(string: string, at: number): number {
-    const slot = at & mask;
+  #codeOfString(string: string): number {
+    const { length } = string;
+    const slot =
+      length && (length + 31 * string.charCodeAt(0) + 7 * string.charCodeAt(length - 1)) & mask;
     if (this.#recentStrings[slot] !== string) {
       this.#recentStrings[slot] = string;
       this.#recentCodes[slot] = this.#atom(string);
@@ -159,6 +172,12 @@ function writeCode(bytes: Uint8Array, from: number, code: number): number {
   for (; rest > 127; rest >>= 7) bytes[at++] = rest | 128;
   bytes[at] = rest;
   return at + 1;
+}
+
+export type Fields = Record<string, unknown>;
+
+export function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null;
 }
 
 export function mix(hash: number, part: number): number {

@@ -81,7 +81,11 @@ export function withErrorContext<V, T, A extends readonly unknown[]>(
   };
 }
 
-export function predicateError(label: string, error: unknown, describeLocation: () => string): unknown {
+export function predicateError(
+  label: string,
+  error: unknown,
+  describeLocation: () => string,
+): unknown {
   if (isUserError(error)) return error;
   if (isMutationError(error))
     return new StateError(
