@@ -20,10 +20,10 @@ import { toStatePath } from './counterexample.ts';
 import { growthAlong } from './growth.ts';
 import { unsavableError } from './saved-check.ts';
 import { labelClasses, progressClass } from './search/fairness.ts';
-import { type SearchOptions, type SearchResult, search } from './search/search.ts';
+import { type SearchResult, search } from './search/search.ts';
 import { labelShape } from './search/shapes.ts';
 import { withRestarts } from './search-mode.ts';
-import { type KeyedSpace, keyedSpace, StateWasMutated } from './states/keyed-space.ts';
+import { keyedSpace, StateWasMutated } from './states/keyed-space.ts';
 import { sharedParts } from './states/shared-parts.ts';
 import { KeyedSymmetry } from './symmetry/keyed-symmetry.ts';
 import { type SymmetricSets, symmetricSets } from './symmetry/symmetric-sets.ts';
@@ -95,15 +95,21 @@ function runCheck(
     orbits?.space() ?? keyedSpace({ ...system, properties: selected }, parameters, unfrozen);
   const growthOf = (trail: readonly number[]) =>
     growthAlong(trail.map((index) => space.view(index)));
-  const result = searchIntact(space, properties, {
-    ...searchOptions(options, labelShape, ({ label }) => label),
-    growthAlong: growthOf,
-    forbids: () => false,
-    fairness:
-      system.fairness === undefined
-        ? progressClass<Successor<unknown>>()
-        : labelClasses(({ label }: Successor<unknown>) => label, system.fairness),
-  });
+  let result: SearchResult<Successor<unknown>>;
+  try {
+    result = search(space, properties, {
+      ...searchOptions(options, labelShape, ({ label }) => label),
+      growthAlong: growthOf,
+      forbids: () => false,
+      fairness:
+        system.fairness === undefined
+          ? progressClass<Successor<unknown>>()
+          : labelClasses(({ label }: Successor<unknown>) => label, system.fairness),
+    });
+  } finally {
+    // A mutation comes before any result or other error, since it may be their cause.
+    space.assertIntact?.();
+  }
   const growth = growthOf(result.trail);
   const skipped = requested
     .filter((property) => !selected.includes(property))
@@ -127,22 +133,6 @@ function runCheck(
     skipped,
     notAsked: skipped,
   };
-}
-
-/** Searches the space. A mutation comes before any result or other error, since it may be their cause. */
-function searchIntact(
-  space: KeyedSpace,
-  properties: readonly Property<unknown>[],
-  options: SearchOptions<Successor<unknown>, unknown>,
-): SearchResult<Successor<unknown>> {
-  let suspects: 'all' | 'unexpanded' = 'all';
-  try {
-    const result = search(space, properties, options);
-    suspects = 'unexpanded';
-    return result;
-  } finally {
-    space.assertIntact?.(suspects);
-  }
 }
 
 function symmetryOf(

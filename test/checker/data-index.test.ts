@@ -59,7 +59,8 @@ test('any plain values are told apart, also after the index is truncated', () =>
   const odd = fc.constantFrom<unknown>(
     undefined,
     [undefined],
-    Array(1),
+    Array(2),
+    [undefined, undefined],
     2 ** 25,
     -(2 ** 25),
     'x'.repeat(70_000),

@@ -146,3 +146,29 @@ test.runIf(isFull && hasSpin)('Spin agrees on random systems', { timeout: 120_00
     expect(result?.spin).toMatchObject({ agreed: true });
   }
 });
+
+test('a write to a state long after its expansion is rejected', () => {
+  const first = { n: 0 };
+  const system = defineTransitionSystem({
+    name: 'keeping',
+    initial: () => [first],
+    next({ n }) {
+      if (n === 10) first.n = -1;
+      return n < 20 ? [{ label: 'on', state: { n: n + 1 } }] : [];
+    },
+  });
+  expect(() => check(system)).toThrow(/next of "keeping" mutates its arguments/);
+});
+
+test('two writes that cancel each other in different calls are rejected', () => {
+  const system = defineTransitionSystem({
+    name: 'reversing',
+    initial: () => [{ n: 0, list: [0, 1] }],
+    next({ n, list }) {
+      if (n === 9 || n === 10) list.reverse();
+      const targets = n < 8 ? [n + 1] : n === 8 ? [9, 10] : [];
+      return targets.map((to) => ({ label: `${to}`, state: { n: to, list } }));
+    },
+  });
+  expect(() => check(system)).toThrow(/next of "reversing" mutates its arguments/);
+});
