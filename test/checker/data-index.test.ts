@@ -96,3 +96,17 @@ test('an alias is found among many equal objects', () => {
     false,
   ]);
 });
+
+test('a stored value is intact exactly if its contents are unchanged', () => {
+  const data = fc.oneof(fc.jsonValue({ maxDepth: 2 }), value);
+  const contents = (one: unknown) => withExactKeys(() => canonical(one));
+  const index = new DataIndex('a value');
+  const property = fc.property(data, data, (first, second) => {
+    const box = [index.values.length, first, first];
+    const id = index.add(box);
+    expect(index.isIntact(id)).toBe(true);
+    box[1] = second;
+    expect(index.isIntact(id)).toBe(contents(first) === contents(second));
+  });
+  fc.assert(property, { seed: 1, numRuns: 500 });
+});

@@ -32,10 +32,14 @@ export class DataEncoder {
   #isPlain = true;
   /** The codes of strings and of numbers other than small integers, in several maps because each has a limited size. */
   readonly #atoms = [new Map<string | number, number>()];
-  #atomCount = 0;
+  /** The atoms in the order of their codes. */
+  readonly #atomList: (string | number)[] = [];
   /** A cache of strings and their codes, by length and outer characters, which is faster than the maps. */
   readonly #recentStrings = Array.from({ length: mask + 1 }, () => '');
   readonly #recentCodes = new Int32Array(mask + 1).fill(this.#atom(''));
+  /** The key that last followed each key, or came first at each depth, and its code. Records mostly repeat their keys. */
+  readonly #nextKeys = this.#recentStrings.slice();
+  readonly #nextCodes = this.#recentCodes.slice();
   /** The objects of the latest value. Only equal ones can be aliases, so they are chained by hash, which beats a Map. */
   #objects: object[] = [];
   #objectCount = 0;
@@ -65,6 +69,37 @@ export class DataEncoder {
     return this.encode(value);
   }
 
+  /**
+   * The end of the encoding at an offset, if it is that of this value; otherwise -1. Aliasing is ignored, and nothing
+   * is hashed, so this is twice as fast as encoding the value.
+   */
+  match(value: unknown, bytes: Uint8Array, from: number): number {
+    const code = readCode(bytes, from);
+    let at = from + lengthOf(code);
+    if (typeof value !== 'object' || value === null) {
+      if (typeof value === 'string') return this.#isAtom(code, value) ? at : -1;
+      const isEmpty = code === absent || code === hole;
+      return (isEmpty ? value === undefined : code === this.#codeOf(value)) ? at : -1;
+    }
+    if (code !== (Array.isArray(value) ? list : record)) return -1;
+    if (Array.isArray(value))
+      for (let index = 0; index < value.length && at >= 0; index++)
+        at = this.match(value[index], bytes, at);
+    else
+      for (const key in value) {
+        const name = readCode(bytes, at);
+        if (!this.#isAtom(name, key)) return -1;
+        at = this.match((value as Fields)[key], bytes, at + lengthOf(name));
+        if (at < 0) return -1;
+      }
+    if (at < 0 || bytes[at] !== end) return -1;
+    return bytes[at + 1] === alias ? at + 2 + lengthOf(readCode(bytes, at + 2)) : at + 1;
+  }
+
+  #isAtom(code: number, string: string): boolean {
+    return code > zero && (code & 1) === 1 && this.#atomList[(code - zero) >> 1] === string;
+  }
+
   /** Writes a value at an offset and returns the next one. Leaves the value's hash in `hash`. */
   #writePrimitive(value: unknown, at: number): number {
     const code = this.#codeOf(value);
@@ -92,8 +127,14 @@ export class DataEncoder {
       }
     } else if (hasPlainPrototype(object)) {
       bytes[from] = record;
+      let name = 2 * depth;
       for (const key in object) {
-        const name = this.#codeOfString(key);
+        const slot = name & mask;
+        if (this.#nextKeys[slot] !== key) {
+          this.#nextKeys[slot] = key;
+          this.#nextCodes[slot] = this.#codeOfString(key);
+        }
+        name = this.#nextCodes[slot] as number;
         const field = object[key];
         at = writeCode(bytes, at, name);
         at =
@@ -139,7 +180,7 @@ export class DataEncoder {
       const known = atoms.get(value);
       if (known !== undefined) return known;
     }
-    const code = zero + 1 + 2 * this.#atomCount++;
+    const code = zero + 1 + 2 * (this.#atomList.push(value) - 1);
     if (this.#atoms.at(-1)?.set(value, code).size === maxMapSize) this.#atoms.push(new Map());
     return code;
   }
@@ -166,12 +207,18 @@ export class DataEncoder {
 }
 
 /** Writes seven bits a byte, and returns the next offset. */
-function writeCode(bytes: Uint8Array, from: number, code: number): number {
-  let at = from;
-  let rest = code;
-  for (; rest > 127; rest >>= 7) bytes[at++] = rest | 128;
-  bytes[at] = rest;
-  return at + 1;
+function writeCode(bytes: Uint8Array, at: number, code: number): number {
+  bytes[at] = code > 127 ? code | 128 : code;
+  return code > 127 ? writeCode(bytes, at + 1, code >> 7) : at + 1;
+}
+
+function readCode(bytes: Uint8Array, at: number): number {
+  const byte = bytes[at] as number;
+  return byte > 127 ? (byte & 127) | (readCode(bytes, at + 1) << 7) : byte;
+}
+
+function lengthOf(code: number): number {
+  return code > 127 ? 1 + lengthOf(code >> 7) : 1;
 }
 
 export type Fields = Record<string, unknown>;
