@@ -72,8 +72,9 @@ test('any plain values are told apart, also after the index is truncated', () =>
   });
   const property = fc.property(values, fc.nat(100), (all, count) => {
     const index = new DataIndex('a value');
-    const ids = new Map<string, number>();
-    const expected = all.map((one) => ids.getOrInsert(canonical(one), ids.size));
+    const keys = all.map((one) => canonical(one));
+    const distinct = [...new Set(keys)];
+    const expected = keys.map((key) => distinct.indexOf(key));
     expect(all.map((one) => index.add(one))).toEqual(expected);
     index.truncate(count);
     expect(all.map((one) => index.find(one))).toEqual(

@@ -70,7 +70,8 @@ function naiveSearch(recipe: Recipe) {
   for (const { state, depth } of found.values())
     for (const [move, n] of recipe.steps) {
       const next = move(state, n);
-      found.getOrInsert(canonical(next), { state: next, depth: depth + 1 });
+      if (!found.has(canonical(next)))
+        found.set(canonical(next), { state: next, depth: depth + 1 });
       isChanged ||= state.count === 4 && canonical(state.cells) !== canonical(next.cells);
     }
   const bad = found.values().find(({ state }) => isBad(recipe, state));
@@ -85,7 +86,8 @@ test('counts, verdicts and the lengths of counterexamples are those of a naive s
     const [good, kept] = result.properties;
     expect(result.distinct).toBe(keys.length);
     expect(result.generated).toBe(1 + keys.length * recipe.steps.length);
-    expect(good?.counterexample?.steps.length).toBe(badDepth);
+    const path = good?.counterexample;
+    expect(path && 'steps' in path ? path.steps.length : undefined).toBe(badDepth);
     expect(kept?.verdict).toBe(isChanged ? 'violated' : 'holds');
     if (badDepth !== undefined) violations++;
   });

@@ -22,5 +22,9 @@ export function sharedParts(description: string): (state: unknown) => unknown {
     return Object.freeze(copy);
   };
   const byState = new WeakMap<object, unknown>();
-  return (state) => (isObject(state) ? byState.getOrInsertComputed(state, share) : state);
+  return (state) => {
+    if (!isObject(state)) return state;
+    const shared = byState.get(state);
+    return shared ?? byState.set(state, share(state)).get(state);
+  };
 }
