@@ -2,9 +2,11 @@
 import {
   type Document,
   type DocumentOptions,
+  isScalar,
   type ParseOptions,
   parseDocument,
   type SchemaOptions,
+  visit,
 } from 'yaml';
 
 export interface ParsedYaml {
@@ -13,19 +15,38 @@ export interface ParsedYaml {
   readonly text: string;
 }
 
-export function parseYaml(
-  text: string,
-  options: ParseOptions & DocumentOptions & SchemaOptions,
-): ParsedYaml {
-  const document = parseDocument(text, options);
+type Options = ParseOptions & DocumentOptions & SchemaOptions;
+
+export function parseYaml(text: string, options: Options): ParsedYaml {
+  const document = documentOf(text, options);
   if (!document.errors.some(({ code }) => code === 'BAD_INDENT' || code === 'MISSING_CHAR'))
     return { document, text };
   const indented = indentContinuationLines(text);
-  const repaired = parseDocument(indented, options);
+  const repaired = documentOf(indented, options);
   // An unclosed quote pairs with the next quote in the file. Return the parse of the original text, since only its
   // error has the right line.
   const lacksQuote = repaired.errors.length > 0 && document.errors[0]?.code === 'MISSING_CHAR';
   return lacksQuote ? { document, text } : { document: repaired, text: indented };
+}
+
+/** The parser compares each key with all earlier ones of its map. So it looks for duplicates only to report one. */
+function documentOf(text: string, options: Options): Document {
+  const document = parseDocument(text, { ...options, uniqueKeys: false });
+  if (options.uniqueKeys === false) return document;
+  return document.errors.length > 0 || hasDuplicateKey(document)
+    ? parseDocument(text, options)
+    : document;
+}
+
+function hasDuplicateKey(document: Document): boolean {
+  let isFound = false;
+  visit(document, {
+    Map(_, { items }) {
+      const keys = new Set(items.map(({ key }) => (isScalar(key) ? key.value : key)));
+      isFound ||= keys.size < items.length;
+    },
+  });
+  return isFound;
 }
 
 /** The start of a line up to its value: the indentation with any list markers, a key and a tag. */
