@@ -15,7 +15,7 @@ import { kernelTurns, runBaselineKernel, runKernel } from './kernel.ts';
 import { openRequests } from './open-requests.ts';
 import { reductions } from './reduction.ts';
 import { regressions, search } from './regressions.ts';
-import { longRun, participants, swarm, swarmSeconds, workerSeconds } from './simulator.ts';
+import { longRun, participants, swarm, swarmSeconds } from './simulator.ts';
 import {
   againstSpin,
   hasSpin,
@@ -199,17 +199,6 @@ function memoryOfWorkflows(): void {
   console.log(`  ${Math.round(megabytes)} MB resident, aim 500 or less: ${verdict}`);
 }
 
-async function twoWorkers(): Promise<void> {
-  const runs = 24_000;
-  const [oneWorkerSeconds, twoWorkerSeconds] = await workerSeconds(runs);
-  const ratio = oneWorkerSeconds / twoWorkerSeconds;
-  console.log(
-    `${runs.toLocaleString('en')} swarm runs with one worker: ${oneWorkerSeconds.toFixed(1)} s; with two: ${twoWorkerSeconds.toFixed(1)} s`,
-  );
-  const verdict = ratio >= 1.5 ? 'reached' : 'NOT reached';
-  console.log(`  speed-up ${ratio.toFixed(2)}, aim 1.50 or more on two idle cores: ${verdict}`);
-}
-
 /**
  * Compares the fastest rounds, not the medians: background load slows two threads much more than one, so a median would
  * measure the load of the machine.
@@ -247,6 +236,7 @@ async function secondsInSubprocess(name: string): Promise<number> {
 const onDemand: Readonly<Record<string, () => void | Promise<void>>> = {
   mutants: async () => (await import('./mutants/main.ts')).mutants(process.argv.slice(3)),
   logs: logGrowth,
+  workers: async () => (await import('./scaling/workers.ts')).twoWorkers(process.argv.slice(3)),
   'real-services': async () => (await import('./real-services.ts')).realServices(),
   calls: async () => (await import('./call-level.ts')).callLevel(),
   search: () => search(...process.argv.slice(3)),
@@ -288,7 +278,8 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
   entries: async () => (await import('./design-load.ts')).entryCost(...process.argv.slice(3)),
   actor: async () => (await import('./plain-actor.ts')).besidePlainActors(),
   workflows: memoryOfWorkflows,
-  workers: twoWorkers,
+  readers: async () => (await import('./scaling/readers.ts')).readers(process.argv.slice(3)),
+  commands: async () => (await import('./scaling/commands.ts')).commands(process.argv.slice(3)),
   runs: () =>
     report(
       `two-phase commit, ${participants} participants, whole runs`,

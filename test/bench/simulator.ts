@@ -1,6 +1,5 @@
-/** Benchmarks the simulator: many short runs, one long run, and worker threads. */
+/** Benchmarks the simulator: many short runs, and one long run. */
 import { emit, setup } from 'xstate';
-import { collectSlices } from '../../src/cli/threads/run-pool.ts';
 import {
   constant,
   defineProcess,
@@ -96,24 +95,4 @@ export function longRun(events: number) {
     seconds,
     grownMb: growthMb,
   };
-}
-
-/** Wall time of the same runs with one and with two workers, including thread startup. */
-export async function workerSeconds(runs: number): Promise<readonly [number, number]> {
-  const seconds: number[] = [];
-  for (const workers of [1, 2]) {
-    const before = performance.now();
-    await collectSlices(
-      {
-        system: twoPhaseCommit,
-        typed: twoPhaseCommit.name,
-        options: { ...swarm, runs },
-        workers,
-        progress: () => {},
-      },
-      { cwd: process.cwd(), onInterrupt: () => () => {} },
-    );
-    seconds.push((performance.now() - before) / 1000);
-  }
-  return [seconds[0] ?? 0, seconds[1] ?? 0];
 }

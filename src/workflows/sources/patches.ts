@@ -35,6 +35,7 @@ export function patchOf(
 ): readonly Replacement[] | undefined {
   const document = parseDocument(/^\s*\{/.test(text) ? maskPlaceholders(text) : text, {
     logLevel: 'silent',
+    uniqueKeys: false,
   });
   const [locationAt, locateState] = [createLocator(text, file), stateLocator(text, file)];
   const splices: Splice[] = [];
