@@ -249,6 +249,10 @@ describe('an invalid history is reported with its line and value', () => {
       /^FILE is not valid JSON at line 2, column 14: there is a trailing comma before }; remove it$/,
     ],
     [
+      '[{"process":0,"type":"invoke","f":"read"}, {"process":0,}]',
+      /^FILE is not valid JSON at line 1, column 57: there is a trailing comma/,
+    ],
+    [
       '[{"process":0,"type":"invoke","f":"read"}, {"process":0,\n  "type" "ok"}]',
       /^FILE is not valid JSON at line 2, column 10: a colon is missing before "ok"$/,
     ],
