@@ -7,7 +7,7 @@ import { isObject, type Json, type JsonObject } from '../data/json.ts';
 
 import { terraformDefinitions } from '../sources/terraform.ts';
 
-import { collectReferences, type References } from './references.ts';
+import { collectReferences, type References, withSubstitutions } from './references.ts';
 
 export interface EnclosedDefinition {
   readonly name: string;
@@ -32,6 +32,7 @@ export function enclosedDefinitions(value: JsonObject): readonly EnclosedDefinit
 }
 
 function templateDefinitions(resources: JsonObject): readonly EnclosedDefinition[] {
+  const declared = collectReferences(resources);
   return Object.entries(resources).flatMap(([name, resource]): readonly EnclosedDefinition[] => {
     if (!isObject(resource) || !isObject(resource.Properties) || !isStateMachine(resource.Type))
       return [];
@@ -47,8 +48,8 @@ function templateDefinitions(resources: JsonObject): readonly EnclosedDefinition
       const variables = [object ?? text].flatMap((source) =>
         isObject(source) && Array.isArray(source['Fn::Sub']) ? [source['Fn::Sub'][1] as Json] : [],
       );
-      const references = collectReferences(
-        resources,
+      const references = withSubstitutions(
+        declared,
         withPlaceholders(resource.Properties.DefinitionSubstitutions ?? variables[0] ?? null),
       );
       return [{ name, definition, references, type }];

@@ -2,16 +2,13 @@
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 
 /** The ARN for each placeholder name. */
-export type References = ReadonlyMap<string, string>;
+export type References = Pick<ReadonlyMap<string, string>, 'get'>;
 
 const arnOf = (service: string, rest: string): string =>
   `arn:\${AWS::Partition}:${service}:\${AWS::Region}:\${AWS::AccountId}:${rest}`;
 
-/** The activities and functions of a template, and the substitutions of one of its state machines. */
-export function collectReferences(
-  resources: JsonObject,
-  substitutions: Json | undefined,
-): References {
+/** The activities and functions of a template. */
+export function collectReferences(resources: JsonObject): References {
   const declared = new Map<string, string>();
   for (const [name, resource] of Object.entries(resources)) {
     const type = isObject(resource) ? String(resource.Type) : '';
@@ -21,10 +18,16 @@ export function collectReferences(
     if (/^AWS::(Lambda|Serverless)::Function$/.test(type))
       declared.set(`${name}.Arn`, arnOf('lambda', `function:\${${name}}`));
   }
+  return declared;
+}
+
+/** Adds the substitutions of one state machine. A template can have many, so they share `declared` without a copy. */
+export function withSubstitutions(declared: References, substitutions: Json): References {
   const substituted = Object.entries(isObject(substitutions) ? substitutions : {})
     .map(([name, value]) => [name, resolveReference(String(value), declared)] as const)
     .filter(([, arn]) => arn.startsWith('arn:'));
-  return new Map([...declared, ...substituted]);
+  const own = new Map(substituted);
+  return { get: (name) => own.get(name) ?? declared.get(name) };
 }
 
 const resolveReference = (text: string, references: References): string =>

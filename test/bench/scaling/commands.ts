@@ -64,13 +64,13 @@ const rows: Readonly<Record<string, Command>> = {
     line: (size, folder) => `explore ${runFile(size, folder)} --out run.html`,
   },
   compare: {
-    size: [50, 'requests'],
-    line: (size) => `compare deployment turnstile.ts --quick --requests ${size} --workers 1`,
+    size: [100, 'requests'],
+    line: (size) => `compare deployment kv-raft --quick --requests ${size} --workers 1`,
   },
   sweep: {
-    size: [5, 'settings'],
+    size: [10, 'more settings'],
     line: (size) =>
-      `compare turnstile.ts --set timeoutMs=${times(Math.max(size, 2), (index) => 100 + index)} --runs 5 --workers 1`,
+      `compare turnstile.ts --set timeoutMs=${times(size + 1, (index) => 100 + index)} --runs 5 --workers 1`,
   },
   history: {
     size: [10_000, 'operations'],
