@@ -66,6 +66,8 @@ const rows: Readonly<Record<string, Command>> = {
   compare: {
     size: [100, 'requests'],
     line: (size) => `compare deployment kv-raft --quick --requests ${size} --workers 1`,
+    // Its check uses up the budget of --quick.
+    exitCode: 3,
   },
   sweep: {
     size: [10, 'more settings'],
