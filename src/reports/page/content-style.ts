@@ -27,6 +27,7 @@ main>footer{margin-top:3rem;border-top:1px solid var(--cp-rule)}
 const figures = `
 figure{margin:1.25rem 0}
 figcaption{margin-top:.6rem;line-height:1.5}
+main p.download{margin:.2rem 0 .6rem;font-size:var(--cp-text-xs)}
 .scroll{overflow-x:auto;max-width:100%}
 .scroll>pre{overflow:visible;width:max-content;min-width:100%;box-sizing:border-box}
 .scroll:has(>table){--shadow:color-mix(in srgb,var(--cp-ink) 28%,transparent);background:linear-gradient(90deg,var(--cp-paper) 50%,transparent) 0/3rem 100% no-repeat local,linear-gradient(270deg,var(--cp-paper) 50%,transparent) 100%/3rem 100% no-repeat local,linear-gradient(90deg,var(--shadow),transparent) 0/.8rem 100% no-repeat,linear-gradient(270deg,var(--shadow),transparent) 100%/.8rem 100% no-repeat}
@@ -93,6 +94,6 @@ table.as-cards tbody tr>th{font-size:var(--cp-text-m)}
 .as-cards [data-label]::before{content:attr(data-label);color:var(--cp-faint)}}`;
 
 const print = `
-@media print{table.wide{min-width:0}details{display:block}figure,tr{break-inside:avoid}a{color:inherit}.scroll{overflow:visible}.scroll .space-time{min-width:0}}`;
+@media print{.download{display:none}table.wide{min-width:0}details{display:block}figure,tr{break-inside:avoid}a{color:inherit}.scroll{overflow:visible}.scroll .space-time{min-width:0}}`;
 
 export const contentCss = `${prose}${figures}${tables}${cardTables}${print}\n`;

@@ -16,8 +16,10 @@ import {
 import { element, escapeHtml } from './markup.ts';
 import { nodeZlib } from './node-modules.ts';
 import * as html from './page.ts';
+import { svgFile } from './portable-svg.ts';
 import { sliderScript, unpackScript } from './scripts.ts';
 import { table } from './table.ts';
+import { tableCsv } from './table-csv.ts';
 
 export function htmlOf({ title, blocks, footer }: Document): string {
   const body = [
@@ -81,14 +83,34 @@ function blockHtml(block: Block): string {
     case 'cards':
       return `<div class="cards">${block.cards.map(cardHtml).join('')}</div>`;
     case 'picture':
-      return pictureHtml(block);
+      return isChart(block)
+        ? `<div>${pictureHtml(block)}${downloadHtml(block.label, 'svg', svgFile(block.svg))}</div>`
+        : pictureHtml(block);
     case 'table':
-      return tableHtml(block);
+      return tableHtml(block) + downloadHtml(block.label, 'csv', tableCsv(block));
     case 'details':
       return detailsHtml(block);
     case 'slider':
       return sliderHtml(block);
   }
+}
+
+/** The link below a chart or a table. It holds its file, since a page is often passed on alone. */
+function downloadHtml(label: string, format: 'svg' | 'csv', content: string): string {
+  const name =
+    label
+      .toLowerCase()
+      .match(/[\p{L}\p{N}]+/gu)
+      ?.slice(0, 10)
+      .join('-') ?? 'data';
+  const type = format === 'svg' ? 'image/svg+xml' : 'text/csv;charset=utf-8';
+  const link = html.dataLink(
+    `${name}.${format}`,
+    content,
+    type,
+    `Download ${format.toUpperCase()}`,
+  );
+  return html.paragraph(link, 'note download');
 }
 
 const isChart = (block: Block): boolean =>

@@ -10,8 +10,7 @@ import {
   type WrittenFile,
 } from './document.ts';
 import { escapeHtml } from './markup.ts';
-import { paletteCss } from './palette.ts';
-import { portableSvg } from './portable-svg.ts';
+import { svgFile } from './portable-svg.ts';
 
 /** Renders a document as files. For the name `latency`: `latency.md`, then its assets in the folder `latency`. */
 export function markdownFiles(name: string, document: Document): readonly WrittenFile[] {
@@ -130,7 +129,7 @@ class MarkdownRenderer {
       return `${fence}mermaid\n${mermaid.trimEnd()}\n${fence}`;
     }
     const path = `${this.#folder}/picture-${++this.#pictureCount}`;
-    this.files.set(`${path}.svg`, `${portableSvg(toStandaloneSvg(svg))}\n`);
+    this.files.set(`${path}.svg`, svgFile(svg));
     if (specification !== undefined) this.files.set(`${path}.vl.json`, `${specification}\n`);
     return `![${escapedText(label)}](${path}.svg)`;
   }
@@ -158,14 +157,4 @@ function codeSpan(text: string): string {
 function backticksAround(text: string, least: number): string {
   const runs = text.match(/`+/g) ?? [];
   return '`'.repeat(runs.reduce((most, { length }) => Math.max(most, length + 1), least));
-}
-
-/** Adds the XML namespace and the colours that an SVG file needs. An inline SVG inherits them from its page. */
-function toStandaloneSvg(svg: string): string {
-  const withNamespace = /^<svg[^>]* xmlns=/.test(svg)
-    ? svg
-    : svg.replace('<svg', '<svg xmlns="http://www.w3.org/2000/svg"');
-  if (withNamespace.includes('--cp-ink:')) return withNamespace;
-  const style = `${paletteCss(':root')}text{font-family:ui-sans-serif,system-ui,"DejaVu Sans",sans-serif}`;
-  return withNamespace.replace('>', () => `><style>${style}</style>`);
 }

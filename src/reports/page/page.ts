@@ -85,10 +85,15 @@ export function details(summary: string, content: string): string {
 }
 
 /** A download link with its content embedded as a data URL, so that it works offline. */
-export function dataLink(name: string, content: string, type = 'application/json'): string {
+export function dataLink(
+  name: string,
+  content: string,
+  type = 'application/json',
+  text = name,
+): string {
   const bytes = Buffer.from(content, 'utf8').toString('base64');
   const href = `data:${type};base64,${bytes}`;
-  return element('a', { download: name, href }, escapeHtml(name));
+  return element('a', { download: name, href }, escapeHtml(text));
 }
 
 /** A trace as an HTML list: times on the left, sentences on the right. */

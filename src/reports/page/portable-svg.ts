@@ -1,5 +1,5 @@
 /** Makes an SVG independent of CSS custom properties, which librsvg, resvg and most editors do not support. */
-import { withFixedColours } from './palette.ts';
+import { paletteCss, withFixedColours } from './palette.ts';
 
 /** Other renderers skip this rule. */
 const inBrowsers = '@supports (--cp:0)';
@@ -23,4 +23,17 @@ export function portableSvg(svg: string): string {
     style,
     () => `<style>${withFixedColours(css)}${inBrowsers}{${[...rules].join('')}}</style>`,
   );
+}
+
+/** A drawing of a page as the text of a file. */
+export const svgFile = (svg: string): string => `${portableSvg(toStandaloneSvg(svg))}\n`;
+
+/** Adds the XML namespace and the colours that an SVG file needs. An inline SVG inherits them from its page. */
+function toStandaloneSvg(svg: string): string {
+  const withNamespace = /^<svg[^>]* xmlns=/.test(svg)
+    ? svg
+    : svg.replace('<svg', '<svg xmlns="http://www.w3.org/2000/svg"');
+  if (withNamespace.includes('--cp-ink:')) return withNamespace;
+  const style = `${paletteCss(':root')}text{font-family:ui-sans-serif,system-ui,"DejaVu Sans",sans-serif}`;
+  return withNamespace.replace('>', () => `><style>${style}</style>`);
 }

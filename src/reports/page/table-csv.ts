@@ -2,14 +2,19 @@
 import { textCell } from '../../model/data/csv.ts';
 import { renderText, type Table, type Text } from './document.ts';
 
-/** A column has its unit in the heading, and is followed by the bounds of its intervals and by its notes, if it has any. */
-export function tableCsv({ columns, rows }: Table): string {
+/** A column has its unit in the heading, and is followed by the bounds of its intervals and by its notes, if it has any. The heading of a group of rows is in the first column of each. */
+export function tableCsv({ columns, rows, groups = {} }: Table): string {
+  const starts = Object.keys(groups).map(Number);
+  const groupOf = (row: number) =>
+    plainText(groups[starts.findLast((start) => start <= row) ?? -1] ?? '');
+  const groupField = ['group', ...rows.map((_, row) => groupOf(row))];
   const fields = columns.flatMap(({ head, group }, index) =>
     fieldsOf(
       group ? `${group}: ${head}` : head,
       rows.map((row) => plainText(row[index] ?? '').split('\n')),
     ),
   );
+  if (starts.length > 0) fields.unshift(groupField);
   const lineOf = (index: number) => fields.map((field) => textCell(field[index] ?? '')).join(',');
   const text = Array.from({ length: rows.length + 1 }, (_, index) => `${lineOf(index)}\n`).join('');
   // Excel reads a file as UTF-8 only after a byte order mark.
