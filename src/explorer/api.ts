@@ -2,7 +2,6 @@
  * The interface between the page and a session. A server implements it over HTTP; a standalone page calls the session
  * directly.
  */
-import type { ClusterApi } from './cluster/protocol.ts';
 import type { SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
 import type { TraceDocument } from './trace-document.ts';
@@ -16,7 +15,8 @@ export interface ExplorerApi {
   state(): Promise<PageState>;
   /** Executes a page action. Rejects with an error whose `status` is 409 if `body.version` is out of date. */
   dispatch(name: string, body: ActionBody): Promise<PageState>;
-  readonly cluster: ClusterApi;
+  /** Handles a request of the cluster view, and rejects like `dispatch`. */
+  cluster(body: ActionBody): Promise<ReturnType<SessionController['cluster']>>;
   /** The progress of the search. */
   finding(): Promise<ReturnType<SessionController['finding']>>;
   /** The vertical position of each step in the diagram. */
@@ -25,12 +25,6 @@ export interface ExplorerApi {
   calls(): Promise<TraceDocument | null>;
   charts(): Promise<DrawnCharts>;
   diagramUrl(diagram: Diagram, version: number): string;
-  /** Extra operations that only a standalone page (one without a server) has. */
-  readonly standalone?: Standalone;
-}
-
-export interface Standalone {
-  /** The path so far, encoded for the fragment of a URL. */
-  link(): Promise<string>;
-  openLink(link: string): Promise<PageState>;
+  /** Leaves the session for one with the run of `body.link`, at `body.step`. */
+  openLink(body: ActionBody): Promise<void>;
 }

@@ -5,6 +5,7 @@ import { isUserError } from '../model/index.ts';
 import { momentPositions, spaceTimeSvg } from '../reports/diagrams/space-time.ts';
 import { spaceTimePair } from '../reports/diagrams/space-time-pair.ts';
 import { commitmentHues, type Hue } from '../reports/page/palette.ts';
+import { linkedRun } from '../reports/page/run-link.ts';
 import { actions } from './actions.ts';
 import { handleClusterRequest } from './cluster/handler.ts';
 import type { ClusterResponse } from './cluster/protocol.ts';
@@ -13,7 +14,7 @@ import { stateNames } from './machine-charts.ts';
 import { runFileName, toReplay, toRunFileText, toShownReplay } from './save.ts';
 import type { Searcher } from './search.ts';
 import { SearchTask } from './search-task.ts';
-import type { ExplorerSession } from './session.ts';
+import { type ExplorerSession, openFile } from './session.ts';
 import { hasCalls, sessionTrace } from './session-trace.ts';
 import { StageTask } from './stage-task.ts';
 import { type TraceDocument, traceDocument } from './trace-document.ts';
@@ -27,6 +28,8 @@ export class RequestError extends Error {
     this.status = status;
   }
 }
+
+type Body = Readonly<Record<string, unknown>>;
 
 export type Documenter = (trace: CallTrace, session: ExplorerSession) => TraceDocument;
 
@@ -68,19 +71,54 @@ export class SessionController {
     return this.#viewModel;
   }
 
-  /** Handles a request of the cluster view. Throws a {@link RequestError}. */
-  cluster(request: unknown): ClusterResponse {
+  /**
+   * Handles a request of the cluster view, which has the `version` that the view shows. Without one, it can only ask
+   * for the current step. Throws a {@link RequestError}.
+   */
+  cluster({ version, ...request }: Body): ClusterResponse & { readonly version: number } {
+    if (request.type !== 'frames' || Object.keys(request).length > 1) this.#requireVersion(version);
     try {
       const { session, response } = handleClusterRequest(this.#session, request);
-      if (session !== this.#session) {
-        this.#session = session;
-        this.#viewModel = undefined;
-        this.#version += 1;
-      }
-      return response;
+      if (session !== this.#session) this.#replace(session);
+      return { ...response, version: this.#version };
     } catch (error) {
       if (isUserError(error)) throw new RequestError(400, error.message);
       throw error;
+    }
+  }
+
+  /** If two windows share the session, the stale one must not act on a run that it does not show. */
+  #requireVersion(version: unknown): void {
+    if (version !== this.#version)
+      throw new RequestError(
+        409,
+        'the session was changed in another window; this page is now up to date',
+      );
+  }
+
+  /**
+   * A controller of its own for the run of a link, since another window may still work on this one. It is at `step`,
+   * or else at the end. Throws a {@link RequestError}.
+   */
+  async ofLink({ link, step }: Body): Promise<SessionController> {
+    const { system, named, module, bounds, given, settings } = this.#session;
+    const timing = given.hasTiming ? settings.timing : undefined;
+    try {
+      const file = await linkedRun(String(link), named);
+      const opened = openFile(system, file, { named, module, scope: bounds, timing });
+      const position =
+        opened.path[step as number] && typeof step === 'number' ? step : opened.path.length - 1;
+      const controller = new SessionController(
+        { ...opened, given, position },
+        this.#searcher,
+        this.#documentOf,
+      );
+      // A page redraws only what has another version.
+      controller.#version = this.#version + 1;
+      return controller;
+    } catch (error) {
+      if (isUserError(error)) throw new RequestError(400, error.message);
+      throw new RequestError(400, 'the link does not contain a run of this system');
     }
   }
 
@@ -115,20 +153,12 @@ export class SessionController {
   }
 
   /** Executes an action of the page. Throws a {@link RequestError}. */
-  dispatch(
-    name: string,
-    body: Readonly<Record<string, unknown>>,
-  ): ReturnType<SessionController['state']> {
+  dispatch(name: string, body: Body): ReturnType<SessionController['state']> {
     const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
     const search = Object.hasOwn(this.#searchActions, name) ? this.#searchActions[name] : undefined;
     if (action === undefined && search === undefined)
       throw new RequestError(404, `unknown action /${name}`);
-    // If two windows share the session, the stale one must not choose from an outdated list of decisions.
-    if (body.version !== this.#version)
-      throw new RequestError(
-        409,
-        'the session was changed in another window; this page is now up to date',
-      );
+    this.#requireVersion(body.version);
     try {
       if (search !== undefined) return search(body);
       const result = action?.(this.#session, this.#getViewModel().offers, body);
@@ -140,10 +170,7 @@ export class SessionController {
   }
 
   readonly #searchActions: Readonly<
-    Record<
-      string,
-      (body: Readonly<Record<string, unknown>>) => ReturnType<SessionController['state']>
-    >
+    Record<string, (body: Body) => ReturnType<SessionController['state']>>
   > = {
     find: ({ property }) => {
       const { properties } = this.#session.instance;
@@ -162,11 +189,15 @@ export class SessionController {
       this.#searchTask = task;
       return this.state();
     },
-    stages: () => {
+    stages: ({ maxStates }) => {
       if (this.#searcher === undefined)
         throw new RequestError(400, 'checking the system is not available on this page');
       this.#searchTask?.stop();
-      this.#searchTask = new StageTask(this.#session, this.#searcher);
+      this.#searchTask = new StageTask(
+        this.#session,
+        this.#searcher,
+        maxStates as number | undefined,
+      );
       return this.state();
     },
     stop: () => {
@@ -174,9 +205,13 @@ export class SessionController {
       return this.state();
     },
     show: ({ property }) => {
-      const session = this.#searchTask?.counterexampleSession(property);
+      const task = this.#searchTask;
+      const session = task?.counterexampleSession(property);
       if (session === undefined) throw new RequestError(400, 'no search has been started');
-      return this.setSession({ ...session, settings: this.#session.settings });
+      this.#replace({ ...session, settings: this.#session.settings });
+      // A counterexample can have the parameters of a stage, and still belongs to its verdict.
+      this.#searchTask = task;
+      return this.state();
     },
   };
 
@@ -199,10 +234,26 @@ export class SessionController {
 
   /** Replaces the session. */
   setSession(session: ExplorerSession, message?: string): ReturnType<SessionController['state']> {
-    this.#viewModel = present(session);
-    this.#session = session;
-    this.#version += 1;
+    this.#replace(session, present(session));
     return this.state(message);
+  }
+
+  /** A verdict belongs to its question: the system with its parameters and rules, the timing, and the search's start. */
+  #replace(session: ExplorerSession, viewModel?: ReturnType<typeof present>): void {
+    const { instance, settings } = this.#session;
+    const task = this.#searchTask;
+    const hasLeftStart = task instanceof SearchTask && !task.startsOn(session.path);
+    if (
+      session.instance !== instance ||
+      session.settings.timing !== settings.timing ||
+      hasLeftStart
+    ) {
+      task?.stop();
+      this.#searchTask = undefined;
+    }
+    this.#session = session;
+    this.#viewModel = viewModel;
+    this.#version += 1;
   }
 
   /**

@@ -8,6 +8,7 @@ import { nodeAt, type State } from '../model/system/state.ts';
 import { isComponent } from '../reports/diagrams/display-labels.ts';
 import { describeSettled } from '../reports/story/framing.ts';
 import { isSettled } from '../simulator/verdicts/outcome.ts';
+import { cutLinks, sidesOf } from './labels.ts';
 import type { Visit } from './session.ts';
 
 export interface Ending {
@@ -28,9 +29,12 @@ export function endingAt(instance: Instance, path: readonly Visit[], step: numbe
   const view = viewOf(instance, state);
   if (isSettled(system, view) !== true) {
     const reason: string | undefined = isMakingProgress(state) ? undefined : system.blocked?.(view);
+    // The system's reason can be a mere consequence of a partition, such as the timer of a retry.
+    const sides = sidesOf(instance, cutLinks(instance, state));
+    const partition = sides.includes(' | ') ? ` The network is partitioned: ${sides}.` : '';
     return reason === undefined
       ? { kind: 'open', words: 'Not settled: work is still in progress.' }
-      : { kind: 'blocked', words: `Blocked: ${reason}.` };
+      : { kind: 'blocked', words: `Blocked: ${reason}.${partition}` };
   }
   const inDoubt = nodesInDoubt(instance, path, step);
   if (inDoubt.length > 0) return pendingEnding(inDoubt, 'is in doubt', 'are in doubt');

@@ -1,12 +1,10 @@
 /** The explorer as a standalone page, which holds the session itself and needs no server. */
-import { type AnySystem, isUserError, type RunFile } from '../model/index.ts';
-import { linkedRun, linkOf } from '../reports/page/run-link.ts';
+import type { AnySystem, RunFile } from '../model/index.ts';
 import type { ExplorerApi } from './api.ts';
 import { withComparison } from './comparison.ts';
-import { RequestError, SessionController } from './controller.ts';
+import { SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
 import { handleSearches, isInWorker, pageSearcher } from './page-worker.ts';
-import { toRunFile } from './save.ts';
 import { openFile, openSession, type SessionOptions } from './session.ts';
 import { atViolation, isLoadedRun } from './session-trace.ts';
 import { type TraceDocument, traceDocument } from './trace-document.ts';
@@ -37,21 +35,12 @@ export function inPage(
     runFile === undefined
       ? openSession(system, options)
       : atViolation(openFile(system, runFile, options));
-  const controller = new SessionController(
+  let controller = new SessionController(
     other === undefined ? open(file) : withComparison(open(file), other.file, other.name),
     canSearch ? pageSearcher() : undefined,
     (trace, session) =>
       (isLoadedRun(session) && session.loaded?.file === file && calls) || traceDocument(trace),
   );
-  const openLink = async (link: string) => {
-    try {
-      const session = open(await linkedRun(link, options.named ?? system.name));
-      return controller.setSession({ ...session, position: session.path.length - 1 });
-    } catch (error) {
-      if (isUserError(error)) throw new RequestError(400, error.message);
-      throw new RequestError(400, 'the link does not contain a run of this system');
-    }
-  };
   return {
     state: async () => controller.state(),
     dispatch: async (name, body) => controller.dispatch(name, body),
@@ -65,9 +54,10 @@ export function inPage(
         diagram === 'diagram' ? controller.diagram() : controller.comparisonDiagram(diagram);
       return dataUrl('image/svg+xml', svg);
     },
-    standalone: {
-      link: () => linkOf(toRunFile(controller.session)),
-      openLink,
+    async openLink(body) {
+      const linked = await controller.ofLink(body);
+      controller.end();
+      controller = linked;
     },
   };
 }

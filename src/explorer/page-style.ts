@@ -39,7 +39,7 @@ label{font-size:var(--cp-text-s);max-width:100%}label :is(select,input:not([type
 #finding{border:1px solid var(--cp-line);border-left:4px solid var(--cp-blue);border-radius:var(--cp-radius);padding:.5rem .8rem;margin:.6rem 0}
 #found{font-weight:600;margin:0}#results li{font-size:.9rem;padding:.15rem 0}.small{padding:.05rem .5rem;font-size:.82rem;margin-left:.5rem}
 #message:empty,#within:empty,#error:empty,#cuts:empty{display:none}
-#error{color:var(--cp-red);font-weight:600}
+#error{flex-basis:100%;color:var(--cp-red);font-weight:600}
 #cuts{border-left:4px solid var(--cp-red);padding-left:.6rem}
 #regions{display:grid;grid-template-columns:minmax(0,1fr);gap:1.2rem 1.8rem;margin-top:.9rem}
 section{min-width:0;border-top:1px solid var(--cp-rule);padding-top:.7rem}

@@ -114,10 +114,9 @@ ${header()}
 <p class="faint" id="about"></p>
 ${hasSource ? sourceNotice : ''}
 </div>
-<div class="bar"><div id="playback"></div><label id="switch" hidden><input type="checkbox" role="switch" id="engine" autocomplete="off"> engine steps</label></div>
+<div class="bar"><div id="playback"></div><label id="switch" hidden><input type="checkbox" role="switch" id="engine" autocomplete="off"> engine steps</label><p id="error" role="alert"></p></div>
 <div id="cluster"></div>
 <div id="calls" hidden></div>
-<p id="error" role="alert"></p>
 <p id="more">${button('whole', 'Step by step', 'Shows the rest of the explorer')} Choose each step yourself, see the sequence diagram, and search for a violation.</p>
 <div id="stepping">
 <h2>Step by step</h2>

@@ -9,10 +9,11 @@ import { evaluateProperties } from './property-status.ts';
 import { currentVisit, type ExplorerSession, isOnLoadedPath } from './session.ts';
 
 /**
- * Converts the path up to the current state to a run file for `replay`. If the session is at the end of an unchanged
- * loaded path, returns the loaded file, with its seed and times.
+ * Converts the whole path, with any undone steps, to a run file for `replay`. For an unchanged loaded path, returns the
+ * loaded file, with its seed and times.
  */
-export function toRunFile(session: ExplorerSession): RunFile {
+export function toRunFile(shown: ExplorerSession): RunFile {
+  const session = { ...shown, position: shown.path.length - 1 };
   const { instance, named, module, copies, loaded, path, position } = session;
   if (loaded !== undefined && isOnLoadedPath(session) && position === loaded.path.length - 1)
     return loaded.file;
@@ -37,7 +38,7 @@ export function toRunFile(session: ExplorerSession): RunFile {
       ...(copies === undefined ? {} : { copies }),
       ...(module === undefined ? {} : { module }),
     },
-    decisions: path.slice(1, position + 1).flatMap(({ entry }) => {
+    decisions: path.flatMap(({ entry }) => {
       if (entry === undefined) return [];
       const { atUs, decision } = entry;
       return [atUs === undefined ? { decision } : { atUs, decision }];
@@ -56,8 +57,8 @@ function violatedNames(session: ExplorerSession): readonly string[] {
 }
 
 /** The name under which a browser saves the run file. */
-export function runFileName({ instance, position }: ExplorerSession): string {
-  return `${instance.system.name.replaceAll(/[^\w.-]+/g, '-')}-${position}.jsonl`;
+export function runFileName({ instance, path }: ExplorerSession): string {
+  return `${instance.system.name.replaceAll(/[^\w.-]+/g, '-')}-${path.length - 1}.jsonl`;
 }
 
 /** The text of the run file: JSON Lines. */

@@ -14,6 +14,7 @@ import {
   describeProgress,
   describeResult,
   describeSearchBounds,
+  describeSteps,
   nearestViolation,
   notesOf,
   type PropertyResult,
@@ -32,6 +33,8 @@ export interface SearchView {
   readonly within: string;
   readonly results: readonly (Omit<PropertyResult, 'run'> & { readonly hasRun: boolean })[];
   readonly notes: readonly string[];
+  /** The budget of states to offer, if a smaller one has ended a check. */
+  readonly nextBudget?: number | undefined;
 }
 
 /** Receives the session extended by a counterexample. Returns whether the page now shows it. */
@@ -80,6 +83,11 @@ export class SearchTask {
     return this.#status === 'running';
   }
 
+  /** Whether the state from which the search started is on this path. */
+  startsOn(path: ExplorerSession['path']): boolean {
+    return path[this.#origin.position] === currentVisit(this.#origin);
+  }
+
   stop(): void {
     if (this.isRunning) this.#search.stop();
   }
@@ -126,7 +134,7 @@ export class SearchTask {
         isLive: false,
       };
       const hint = onResult(this.#origin, next) ? ' Forward ▶ follows it.' : '';
-      this.#text = `${violation.property} can be violated: ${violation.visits.length} more steps lead there.${hint}`;
+      this.#text = `${violation.property} can be violated: ${describeSteps(violation.visits.length)}.${hint}`;
       this.#notes = [
         'A random walk found this path; a shorter one may exist. The other properties are not decided.',
       ];

@@ -119,7 +119,10 @@ function remainingSteps(run: RunFile | undefined, position: number): number {
 }
 
 function describePath(run: RunFile | undefined, position: number): string {
-  const steps = remainingSteps(run, position);
+  return describeSteps(remainingSteps(run, position));
+}
+
+export function describeSteps(steps: number): string {
   if (steps === 0) return 'no further step is needed';
   return steps === 1 ? 'one more step leads there' : `${steps} more steps lead there`;
 }

@@ -1,5 +1,5 @@
 /**
- * The explorer's HTTP server: one in-memory session, on 127.0.0.1 only. It checks Host, Origin and content type to
+ * The explorer's HTTP server: in-memory sessions, on 127.0.0.1 only. It checks Host, Origin and content type to
  * reject cross-site requests.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -27,8 +27,8 @@ export async function serve(
   searcher?: Searcher,
   documentOf?: Documenter,
 ): Promise<ExplorerServer> {
-  const controller = new SessionController(session, searcher, documentOf);
-  const respond = requestHandler(controller);
+  const controllers = [new SessionController(session, searcher, documentOf)];
+  const respond = requestHandler(controllers);
   const server = createServer((request, response) => {
     respond(request, (server.address() as AddressInfo).port).then(
       ({ status, type, body, name }) => {
@@ -55,7 +55,7 @@ export async function serve(
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     close: () =>
       new Promise((resolve) => {
-        controller.end();
+        for (const controller of controllers) controller.end();
         server.close(() => resolve());
         server.closeAllConnections();
       }),
@@ -70,10 +70,11 @@ interface Reply {
   readonly name?: string;
 }
 
-function requestHandler(controller: SessionController) {
+/** The first controller has the session of the command. Each opened link adds one. */
+function requestHandler(controllers: SessionController[]) {
   let script: Promise<string> | undefined;
-  let charts: Promise<DrawnCharts> | undefined;
-  const handleGet = async (path: string): Promise<Reply> => {
+  const charts = new Map<SessionController, Promise<DrawnCharts>>();
+  const handleGet = async (controller: SessionController, path: string): Promise<Reply> => {
     switch (path) {
       case '/':
         return { status: 200, type: 'text/html', body: pageHtml(controller.state().system) };
@@ -90,11 +91,12 @@ function requestHandler(controller: SessionController) {
         return jsonReply(200, controller.moments());
       case '/calls':
         return jsonReply(200, controller.calls());
-      case '/charts':
-        charts ??= import('./drawn-charts.ts').then(({ drawCharts }) =>
-          drawCharts(controller.session.instance),
-        );
-        return jsonReply(200, await charts);
+      case '/charts': {
+        const { drawCharts } = await import('./drawn-charts.ts');
+        if (!charts.has(controller))
+          charts.set(controller, drawCharts(controller.session.instance));
+        return jsonReply(200, await charts.get(controller));
+      }
       case '/diagram.svg':
         return { status: 200, type: 'image/svg+xml', body: controller.diagram() };
       case '/here.svg':
@@ -113,8 +115,15 @@ function requestHandler(controller: SessionController) {
     }
   };
 
-  const handlePost = async (path: string, request: IncomingMessage): Promise<Reply> => {
-    const body = await readBody(request, path === '/compare' ? maxRunBytes : maxBodyBytes);
+  const handlePost = async (
+    controller: SessionController,
+    path: string,
+    request: IncomingMessage,
+  ): Promise<Reply> => {
+    const hasRun = path === '/compare' || path === '/open';
+    const body = await readBody(request, hasRun ? maxRunBytes : maxBodyBytes);
+    if (path === '/open')
+      return jsonReply(200, controllers.push(await controller.ofLink(body)) - 1);
     return jsonReply(
       200,
       path === '/cluster' ? controller.cluster(body) : controller.dispatch(path.slice(1), body),
@@ -123,13 +132,16 @@ function requestHandler(controller: SessionController) {
 
   return async (request: IncomingMessage, port: number): Promise<Reply> => {
     rejectCrossSite(request, port);
-    const path = (request.url ?? '/').split('?')[0] ?? '/';
+    const [path = '/', query] = (request.url ?? '/').split('?');
+    const controller = controllers[Number(new URLSearchParams(query).get('session'))];
+    if (controller === undefined)
+      throw new RequestError(404, 'the explorer was started again; reload this page');
     switch (request.method) {
       case 'GET':
       case 'HEAD':
-        return await handleGet(path);
+        return await handleGet(controller, path);
       case 'POST':
-        return await handlePost(path, request);
+        return await handlePost(controller, path, request);
       default:
         throw new RequestError(405, `${request.method} is not supported; use GET or POST`);
     }

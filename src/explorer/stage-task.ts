@@ -5,8 +5,11 @@
 import { joinWithAnd } from '../model/data/join-with-and.ts';
 import { isUserError, type RunFile, UserError } from '../model/index.ts';
 import { summaryEntries } from '../reports/verdict/check-summary.ts';
+import { describeUnknown } from '../reports/verdict/check-verdict.ts';
+import { ranOutOfBudget } from '../reports/verdict/evidence.ts';
 import { otherConfigurations } from '../reports/verdict/parameters-text.ts';
-import type { Entry } from '../reports/verdict/phrases.ts';
+import { type Entry, pluralize } from '../reports/verdict/phrases.ts';
+import { defaultMaxStates } from '../reports/verdict/repeated-check.ts';
 import { warningsAndNotes } from '../reports/verdict/warnings.ts';
 import type { StageResult, Verification } from '../verify/index.ts';
 import type { Search, Searcher, SearchOutcome, SearchQuery } from './search.ts';
@@ -14,12 +17,6 @@ import type { SearchView } from './search-task.ts';
 import { describeStates, nearestViolation } from './search-text.ts';
 import { type ExplorerSession, openFile } from './session.ts';
 import { systemQuery } from './system-query.ts';
-
-/**
- * Each search gets at least this state budget, because the last stage of most built-in systems exceeds the default
- * budget of a search from the current state.
- */
-const minStateBudget = 1_000_000;
 
 type Row = SearchView['results'][number];
 type Parameters = Readonly<Record<string, unknown>>;
@@ -42,14 +39,16 @@ export class StageTask {
   #counterexample: RunFile | undefined;
   #status: SearchView['status'] = 'running';
   #text = 'The check begins.';
+  #isStopped = false;
+  #nextBudget: number | undefined;
 
-  constructor(session: ExplorerSession, searcher: Searcher) {
+  /** Without `maxStates`, the check has the budgets of the command. */
+  constructor(session: ExplorerSession, searcher: Searcher, maxStates?: number) {
     this.#origin = session;
-    this.#query = systemQuery(session);
+    this.#query = { ...systemQuery(session), ...(maxStates !== undefined && { maxStates }) };
     this.#stageCount = this.#query.stages ? session.stages.length : 0;
-    const maxStates = Math.max(minStateBudget, session.settings.maxStates);
     this.#search = searcher(
-      { ...this.#query, maxStates },
+      this.#query,
       ({ distinct }) => {
         if (this.#status !== 'running') return;
         const [finished, count] = [this.#rows.length, this.#stageCount];
@@ -74,7 +73,9 @@ export class StageTask {
   }
 
   stop(): void {
-    if (this.#status === 'running') this.#search.stop();
+    if (this.#status !== 'running') return;
+    this.#isStopped = true;
+    this.#search.stop();
   }
 
   toView(): SearchView {
@@ -85,6 +86,7 @@ export class StageTask {
       within: this.#within,
       results: this.#rows,
       notes: this.#notes,
+      nextBudget: this.#nextBudget,
     };
   }
 
@@ -127,7 +129,7 @@ export class StageTask {
     this.#counterexample = violation?.counterexample as RunFile | undefined;
     this.#rows = rows;
     if (violation !== undefined) {
-      const note = `${violation.name}, after ${this.#counterexample?.decisions.length} steps`;
+      const note = `${violation.name}, after ${pluralize(this.#counterexample?.decisions.length ?? 0, 'step')}`;
       this.#rows = rows.with(stage ?? -1, { ...(rows.at(stage ?? -1) as Row), note, hasRun: true });
     }
     this.#notes = [
@@ -137,7 +139,14 @@ export class StageTask {
       ...sentencesOf(entries.filter((entry) => !isBound(entry))),
     ];
     const count = Math.max(stages.length, this.#stageCount);
-    return summaryOf(outcome, stage === undefined ? '' : ` in stage ${stage + 1} of ${count}`);
+    const place = stage === undefined ? '' : ` in stage ${stage + 1} of ${count}`;
+    if (verdict !== 'unknown') return summaryOf(outcome, place);
+    if (this.#isStopped) return `Unknown: the search did not finish${place}.`;
+    const words = `Unknown${place}: ${describeUnknown(result, undefined, stages[stage ?? -1])}.`;
+    if (!ranOutOfBudget(result) || result.stoppedAtGrowth) return words;
+    const { maxStates = defaultMaxStates } = this.#query;
+    this.#nextBudget = 4 * maxStates;
+    return `${words} The budget was ${describeStates(maxStates)}.`;
   }
 
   #stageRow({ description, verdict, distinct, timing, safetyOnly }: StageResult): Row {
@@ -167,8 +176,6 @@ function summaryOf(verification: Verification, place: string): string {
   const { verdict, result } = verification;
   if (verdict === 'holds')
     return 'Every execution within the bounds below was checked from the initial state, and none violates a property.';
-  if (verdict === 'unknown')
-    return `Unknown: ${result.complete ? 'not every property was proved' : 'the search did not finish'}${place}.`;
   const violated =
     nearestViolation(result) ??
     result.properties.find((property) => property.verdict === 'violated');

@@ -103,6 +103,11 @@ describe.skipIf(!hasTool('chromium'))('the failure page', () => {
 
     expect(await page.locator('.clock').innerText()).toBe('step 2 of 4');
 
+    // The keys of hidden controls leave the recorded run alone.
+    const recorded = await page.locator('#position').textContent();
+    for (const key of ['r', 'o', 'f', '1']) await page.keyboard.press(key);
+    expect(await page.locator('#position').textContent()).toBe(recorded);
+
     await page.getByRole('switch', { name: 'engine steps' }).check();
     const step = Number(/\d+/.exec(await page.locator('.clock').innerText()));
     await page.getByRole('button', { name: 'Next step', exact: true }).click();
@@ -112,6 +117,23 @@ describe.skipIf(!hasTool('chromium'))('the failure page', () => {
       false,
     ]);
     expect(problems).toEqual([]);
+    await page.close();
+  });
+
+  test('plays only the steps that it shows', async () => {
+    const runFile = folder.file('played.jsonl');
+    await counterpoint(['check', 'docs/examples/booking.ts', '--trace', runFile]);
+    const { page } = await openFailure(runFile);
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(new Date('2100-01-01'));
+    await page.getByRole('button', { name: 'Play', exact: true }).click();
+    await page.getByRole('button', { name: 'Pause' }).waitFor();
+    const positions: string[] = [];
+    for (const ms of [600, 1200, 1200, 1200]) {
+      await page.clock.runFor(ms);
+      positions.push(await page.locator('.clock').innerText());
+    }
+    expect(positions).toEqual([1, 2, 3, 4].map((step) => `step ${step} of 4`));
     await page.close();
   });
 

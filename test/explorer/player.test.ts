@@ -64,6 +64,19 @@ test('after an action, the end is that of the continued run', async () => {
   expect([player.isAtEnd, stateOf('a2')]).toEqual([true, 'accepted']);
 });
 
+test('Go to end stops where playback does, at the first violation', async () => {
+  const options = {
+    scenario: 'figure-8',
+    parameters: { logs: '1.2:x 1.2:x 1 1 1.3:y', disable: 'current-term-commit' },
+    untilMs: 600,
+  };
+  const [played, skipped] = [await readerOf(raft, options), await readerOf(raft, options)];
+  await played.play(600_000);
+  await skipped.player.goToEnd();
+  expect(played.frame().isBreakpoint).toBe(true);
+  expect(skipped.player.step).toBe(played.player.step);
+});
+
 test('an endless run returns to its last step so far, and only then goes on', async () => {
   const { player, rewind } = await readerOf(raft, idle);
   const { step } = player;

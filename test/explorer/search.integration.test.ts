@@ -212,6 +212,21 @@ test('a counterexample from another initial state can be stepped through, and se
   expect(saved).toMatchObject({ start: 1, property: 'right' });
 });
 
+test('a verdict is kept along its path, and cleared by another path or timing', async () => {
+  const page = pageOn(twoPhaseCommit, { parameters: { participants: 1 } });
+  page.act('random');
+  await page.find();
+  expect(page.act('undo').finding?.status).toBe('done');
+  const crash = page.controller
+    .state()
+    .offers.flatMap(({ offers }) => offers)
+    .at(-1);
+  expect(page.act('apply', { offer: crash?.index }).finding).toBeUndefined();
+  await page.search('stages');
+  expect(page.act('settings', { seed: 2 }).finding?.status).toBe('done');
+  expect(page.act('settings', { timing: 'synchronous' }).finding).toBeUndefined();
+});
+
 describe('a check in stages', () => {
   const reliable = { crashes: 0, loss: false, duplication: false };
   const stages = [1, 2].map((participants) => ({
@@ -254,6 +269,13 @@ describe('a check in stages', () => {
     const page = pageOn(staged, {});
     expect(page.act('settings', { timing: 'synchronous' }).hasStages).toBe(false);
     expect(page.act('settings', { timing: 'asynchronous' }).hasStages).toBe(true);
+  });
+
+  test('names the budget that ended it, and offers a larger one', async () => {
+    const page = pageOn(twoPhaseCommit, { parameters: { participants: 1 } });
+    const finding = await page.search('stages', { maxStates: 50 });
+    expect(finding?.words).toMatch(/^Unknown: .* The budget was 50 states\.$/);
+    expect(finding?.nextBudget).toBe(200);
   });
 
   test('that is stopped gives no verdict', async () => {

@@ -4,16 +4,13 @@ import type { Explorer } from './explorer.ts';
 type Commands = ReturnType<typeof commandsOf>;
 
 export function bindControls(window: Window, explorer: Explorer): void {
-  const { page, api } = explorer;
+  const { page } = explorer;
   const commands = commandsOf(explorer);
   for (const [id, command] of Object.entries(commands))
     page.byId(id).addEventListener('click', command);
   bindDiagram(explorer);
   bindFields(explorer);
-  if (api.standalone !== undefined)
-    window.addEventListener('hashchange', () => {
-      explorer.load().catch((error) => explorer.showError(error));
-    });
+  window.addEventListener('hashchange', () => explorer.load());
   page.document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || explorer.state === undefined) return;
     const command = commandOfKey(event, explorer, commands);
@@ -71,19 +68,21 @@ function commandOfKey(
   if (['INPUT', 'SELECT', 'TEXTAREA'].includes(tagName) && type !== 'checkbox') return undefined;
   // In scrollable regions, the arrow keys scroll instead of stepping.
   if (['drawing', 'chart'].includes(id) && key.startsWith('arrow')) return undefined;
+  // A key that changes the run stands for a control, and does nothing while that is hidden.
+  const ifShown = (control: string, command: () => void) =>
+    page.byId(control).checkVisibility() ? command : undefined;
   if (/^[1-9]$/.test(key))
-    return () =>
-      page.document
-        .querySelector<HTMLElement>(`body:not(.calls-only) .offer[data-number="${key}"]`)
-        ?.click();
+    return ifShown('offers', () =>
+      page.document.querySelector<HTMLElement>(`.offer[data-number="${key}"]`)?.click(),
+    );
   return {
     arrowleft: move(-1, 'undo'),
     arrowright: move(1, 'redo'),
     home: () => page.dispatch('jump', { step: 0 }),
     end: () => page.dispatch('jump', { step: explorer.state?.last }),
-    o: commands['run-on'],
-    r: commands.random,
-    f: commands.find,
+    o: ifShown('run-on', commands['run-on']),
+    r: ifShown('random', commands.random),
+    f: ifShown('find', commands.find),
     n: () => page.byId('next-heading').focus(),
   }[key];
 }

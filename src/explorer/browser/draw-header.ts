@@ -1,4 +1,5 @@
 /** Draws the top of the page: the settings, the status line and the search. */
+import { pluralize } from '../../reports/verdict/phrases.ts';
 import type { PageState } from '../api.ts';
 import { button, el, type Page } from './dom.ts';
 
@@ -63,7 +64,13 @@ export function drawFinding(page: Page, { finding }: PageState): void {
     ]),
   );
   const notes = finding.notes.map((note) => el('li', { class: 'faint' }, [note]));
-  page.fill('results', [...verdicts, ...notes]);
+  const { nextBudget: maxStates } = finding;
+  const offer =
+    maxStates !== undefined &&
+    button({}, [`Check with ${pluralize(maxStates, 'state')}`], () =>
+      page.dispatch('stages', { maxStates }),
+    );
+  page.fill('results', [offer && el('li', {}, [offer]), ...verdicts, ...notes]);
 }
 
 const originLabels = {
@@ -79,7 +86,7 @@ function drawOrigin(page: Page, { origin }: PageState): void {
   if (origin === undefined) return;
   const { kind, property, decisions, isOnPath, leftAt, loopsFrom } = origin;
   const path = isOnPath
-    ? `On the path of ${originLabels[kind]} of ${decisions} decisions${property ? `, for the property “${property}”` : ''}. Forward follows it; any other choice leaves it.`
+    ? `On the path of ${originLabels[kind]} of ${pluralize(decisions, 'decision')}${property ? `, for the property “${property}”` : ''}. Forward follows it; any other choice leaves it.`
     : `This path left the file’s path after step ${leftAt}.`;
   const cycle =
     loopsFrom === undefined

@@ -1,5 +1,7 @@
 /** The state of the page: sends actions one at a time and draws each response. */
+import { fragmentOf } from '../../reports/page/run-link.ts';
 import type { ActionBody, ExplorerApi, PageState } from '../api.ts';
+import type { ClusterRequest, ClusterResponse } from '../cluster/protocol.ts';
 import { CallsPanel } from './calls-panel.ts';
 import { type ClusterElement, mountCluster } from './cluster/index.ts';
 import { SpaceTimeDiagram } from './diagram.ts';
@@ -11,6 +13,10 @@ import { drawState } from './draw-state.ts';
 import { Statecharts } from './statecharts.ts';
 
 const pollMs = 150;
+
+/** Whether another window has changed the session. */
+const isConflict = (error: unknown): boolean =>
+  (error as { readonly status?: number }).status === 409;
 
 export class Explorer {
   readonly api: ExplorerApi;
@@ -25,6 +31,8 @@ export class Explorer {
   readonly #window: Window;
   readonly #statecharts: Statecharts;
   #cluster: ClusterElement | undefined;
+  /** The version of the session that the cluster view shows. */
+  #clusterVersion: number | undefined;
   #isPolling = false;
   #playsByItself = false;
 
@@ -37,30 +45,29 @@ export class Explorer {
     this.#statecharts = new Statecharts(this.page, () => this.#redraw());
   }
 
-  start(): void {
-    const charts = this.api.charts().then((loaded) => this.#statecharts.load(loaded));
-    for (const promise of [charts, this.load()]) promise.catch((error) => this.showError(error));
+  /** Draws the run in the fragment of the URL, or else the current state. */
+  load(): void {
+    this.#load().catch((error) => this.showError(error));
   }
 
-  /** Draws the run in the fragment of the URL, or else the current state. */
-  async load(): Promise<void> {
+  async #load(): Promise<void> {
     const fragment = new URLSearchParams(this.#window.location.hash.slice(1));
-    const link = fragment.get('run') ?? undefined;
+    const [link, step] = [fragment.get('run'), Number(fragment.get('step') ?? -1)];
     const { classList } = this.page.document.body;
     classList.toggle('cluster-only', fragment.get('view') === 'cluster');
     classList.toggle('embedded', this.#window.top !== this.#window);
     // A page that shows only a new run would otherwise have nothing to tell.
     this.#playsByItself = fragment.toString() === 'view=cluster';
-    const linkedState =
-      link === undefined
-        ? undefined
-        : await this.api.standalone?.openLink(link).catch((error) => this.showError(error));
-    this.#update(linkedState ?? (await this.api.state()));
+    this.page.setText('error', '');
+    if (link !== null)
+      await this.api.openLink({ link, step }).catch((error) => this.showError(error));
+    this.#update(await this.api.state());
+    this.#statecharts.load(await this.api.charts());
   }
 
-  /** Puts the encoded run into the URL fragment in the address bar, and returns the whole URL. */
-  #setLink(link: string): string {
-    this.#window.history.replaceState(null, '', `#run=${link}`);
+  /** Puts the fragment into the address bar, and returns the whole URL. */
+  #setLink(fragment: string): string {
+    this.#window.history.replaceState(null, '', `#${fragment}`);
     return this.#window.location.href;
   }
 
@@ -74,9 +81,7 @@ export class Explorer {
       this.page.setText('error', '');
     } catch (error) {
       this.showError(error);
-      // Another window has changed the session.
-      if ((error as { readonly status?: number }).status === 409)
-        this.#update(await this.api.state());
+      if (isConflict(error)) this.#update(await this.api.state());
     } finally {
       this.isBusy = false;
       this.page.document.body.removeAttribute('aria-busy');
@@ -104,20 +109,21 @@ export class Explorer {
 
   #mountCluster(): void {
     const { api, page } = this;
-    const { standalone } = api;
     const setPlaying = (isPlaying: boolean): void => {
       this.isPlaying = isPlaying;
       page.byId('stepping').inert = isPlaying;
     };
     // An iframe embedded in a lesson has no URL that could be opened separately.
-    const canLink = standalone !== undefined && this.#window.location.protocol !== 'about:';
-    this.#cluster = mountCluster(api.cluster, {
+    const canLink = this.#window.location.protocol !== 'about:';
+    this.#cluster = mountCluster((request) => this.#requestCluster(request), {
       document: page.document,
       controlsIn: page.byId('playback'),
       stops: this.calls,
       onStep: (step) => this.calls.follow(step),
       autoplay: this.#playsByItself,
-      linkTo: canLink ? async () => this.#setLink(await standalone.link()) : undefined,
+      linkTo: canLink
+        ? async (file, step) => this.#setLink(await fragmentOf(file, step))
+        : undefined,
       onPlay: () => setPlaying(true),
       onPause: async () => {
         setPlaying(false);
@@ -128,6 +134,19 @@ export class Explorer {
       },
     });
     page.fill('cluster', [this.#cluster]);
+  }
+
+  async #requestCluster(request: ClusterRequest): Promise<ClusterResponse> {
+    try {
+      const response = await this.api.cluster({ ...request, version: this.#clusterVersion });
+      this.#clusterVersion = response.version;
+      // Playback goes on in the new run, and the verdict on the old one must not wait for a pause.
+      if (request.type === 'configure' && this.isPlaying) this.#draw(await this.api.state());
+      return response;
+    } catch (error) {
+      if (isConflict(error)) void this.#cluster?.refresh();
+      throw error;
+    }
   }
 
   #redraw(): void {

@@ -1,6 +1,9 @@
 /** The client of the explorer's server. */
 import type { ActionBody, ExplorerApi } from '../api.ts';
 
+/** The server has a session for the command, and one for each opened link. */
+let session = 0;
+
 export const httpApi: ExplorerApi = {
   state: () => request('/state'),
   dispatch: (name, body) => request(`/${name}`, body),
@@ -9,13 +12,16 @@ export const httpApi: ExplorerApi = {
   moments: () => request('/moments'),
   calls: () => request('/calls'),
   charts: () => request('/charts'),
-  diagramUrl: (diagram, version) => `/${diagram}.svg?version=${version}`,
+  diagramUrl: (diagram, version) => `/${diagram}.svg?session=${session}&version=${version}`,
+  async openLink(body) {
+    session = await request('/open', body);
+  },
 };
 
 async function request<T>(path: string, body?: ActionBody): Promise<T> {
   const headers = { 'content-type': 'application/json' };
   const options = body && { method: 'POST', headers, body: JSON.stringify(body) };
-  const response = await fetch(path, options).catch(() => {
+  const response = await fetch(`${path}?session=${session}`, options).catch(() => {
     throw new Error('The explorer is not responding; start it again and reload this page.');
   });
   const json = await response.json();

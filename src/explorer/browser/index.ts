@@ -12,5 +12,5 @@ export { httpApi } from './http-api.ts';
 export function mountExplorer(window: Window, api: ExplorerApi): void {
   const explorer = new Explorer(window, api);
   bindControls(window, explorer);
-  explorer.start();
+  explorer.load();
 }

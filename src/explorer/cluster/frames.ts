@@ -64,6 +64,10 @@ export function framesBetween(
   });
 }
 
+/** The step up to the current one at which a property is first violated, or -1. */
+export const firstViolation = (session: ExplorerSession): number =>
+  historiesUpTo(session, session.position).findIndex(({ violated }) => violated.length > 0);
+
 const changesFaults = (decision: Decision): boolean =>
   ['crash', 'restart', 'cut', 'mend'].includes(decision.type) ||
   (isActing(decision) && decision.crashAfter !== undefined);

@@ -16,7 +16,7 @@ import {
 } from '../session.ts';
 import type { Narrator } from './captions.ts';
 import { flightsBetween } from './flights.ts';
-import { framesBetween } from './frames.ts';
+import { firstViolation, framesBetween } from './frames.ts';
 import { applyAction } from './interventions.ts';
 import type { ClusterRequest, ClusterResponse, Setup } from './protocol.ts';
 import { parseRequest } from './request-schema.ts';
@@ -129,6 +129,10 @@ function applyRequest(
     step < session.path.length ? session : extendPath(session, (last) => last < step).session;
   const current =
     reached === session && step === session.position ? session : jumpTo(reached, step);
+  if (request.type === 'seek' && request.from !== undefined) {
+    const violation = firstViolation(current);
+    if (violation > request.from) return jumpTo(current, violation);
+  }
   if (request.type === 'act') return applyAction(goLive(current), request.atUs, request.action);
   return request.type === 'continue' ? goLive(current) : current;
 }

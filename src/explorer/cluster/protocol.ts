@@ -9,11 +9,11 @@ export type ClusterApi = (request: ClusterRequest) => Promise<ClusterResponse>;
 export type ClusterRequest =
   /** Fetches frames without changing the session. Without a step or a time, it uses the session's current step. */
   | { readonly type: 'frames'; readonly step?: number; readonly atUs?: number }
-  /** Makes the step the current one. */
-  | { readonly type: 'seek'; readonly step: number }
+  /** Makes the step the current one. With `from`, it stops at the first violation if that lies on the way. */
+  | { readonly type: 'seek'; readonly step: number; readonly from?: number }
   /** Lets the simulator continue after the end of a recorded run. */
   | { readonly type: 'continue'; readonly step: number }
-  /** Adds the run file up to the step to the response. */
+  /** Seeks, and adds the file of the whole run to the response. */
   | { readonly type: 'save'; readonly step: number }
   | {
       readonly type: 'act';

@@ -22,7 +22,8 @@ const requestSchema = v.variant('type', [
     step: v.exactOptional(stepSchema),
     atUs: v.exactOptional(timeSchema),
   }),
-  v.object({ type: v.picklist(['seek', 'continue', 'save']), step: stepSchema }),
+  v.object({ type: v.literal('seek'), step: stepSchema, from: v.exactOptional(stepSchema) }),
+  v.object({ type: v.picklist(['continue', 'save']), step: stepSchema }),
   v.object({ type: v.literal('act'), step: stepSchema, atUs: timeSchema, action: actionSchema }),
   v.object({
     type: v.literal('configure'),

@@ -29,6 +29,11 @@ export async function linkOf(file: RunFile): Promise<string> {
   return btoa(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
+/** The fields of a URL fragment that opens the run at a step. Without `step`, a link opens at its end. */
+export async function fragmentOf(file: RunFile, step = file.decisions.length): Promise<string> {
+  return `run=${await linkOf(file)}${step < file.decisions.length ? `&step=${step}` : ''}`;
+}
+
 /** Decodes a link into a run of the named system. Throws a {@link UserError} if the link is invalid. */
 export async function linkedRun(text: string, system: string): Promise<RunFile> {
   const { header, ...rest } = withExactData<LinkedRun>(JSON.parse(await unpack(text)), 'the link');

@@ -16,7 +16,7 @@ export interface CheckChanges extends Pick<Stage, 'parameters' | 'timing' | 'saf
 /** Writes a changed check as a command or as options. */
 export type CheckPrinter = (changes: CheckChanges) => string;
 
-const defaultMaxStates = 5_000_000;
+export const defaultMaxStates = 5_000_000;
 
 /** A given budget was meant for the whole check. A repeated search keeps it only if its result depends on it. */
 export function needsBudget(

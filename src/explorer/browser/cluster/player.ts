@@ -15,6 +15,15 @@ export interface PlayerEvents {
   readonly failed: (error: unknown) => void;
 }
 
+/** Lets a page count the steps of a run in its own way. Where it returns undefined, the toolbar's own way applies. */
+export interface Stops {
+  /** The step before or after `step` at which Previous and Next stop. */
+  stopFrom(step: number, direction: -1 | 1): number | undefined;
+  describePosition(): string | undefined;
+  /** Whether the run is only shown, so that the simulator must not continue it at its end. */
+  readonly isReadOnly: boolean;
+}
+
 /** At automatic speed, the wall-clock time in which one message delivery or one idle period is played. */
 const automaticMs = 500;
 const untimedStepMs = 700;
@@ -23,6 +32,8 @@ const prefetchFrames = 50;
 const quietSteps = 10;
 /** In a narrated run, the longest wall-clock time between two sentences. */
 const maxTransitionMs = 1200;
+/** How long playback holds on a call of a run that is only shown. */
+const callMs = 1200;
 const readingMs = (text: string): number => 500 + 35 * text.length;
 
 export class Player {
@@ -35,6 +46,7 @@ export class Player {
   speed: number | 'auto' = 'auto';
   readonly #api: ClusterApi;
   readonly #events: PlayerEvents;
+  readonly #stops: Stops | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   /** The number of commands in progress. Playback time does not advance while there are any. */
   #pendingCommands = 0;
@@ -44,7 +56,8 @@ export class Player {
   /** The step at which playback has first shown each sentence. */
   readonly #firstShown = new Map<string, number>();
 
-  constructor(api: ClusterApi, events: PlayerEvents) {
+  constructor(api: ClusterApi, events: PlayerEvents, stops?: Stops) {
+    this.#stops = stops;
     this.#api = api;
     this.#events = events;
   }
@@ -85,6 +98,12 @@ export class Player {
     return this.#command(() => ({ type: 'seek', step: step() }));
   }
 
+  /** Goes to the end, or like playback to the first violation. */
+  goToEnd(): Promise<unknown> {
+    if (this.isPlaying) void this.pause();
+    return this.#command(() => ({ type: 'seek', step: this.endStep, from: this.step }));
+  }
+
   /** Goes to the next step that has a sentence, or to the end. If neither is near, it goes a few steps. */
   stepForward(): Promise<unknown> {
     this.isPlaying = false;
@@ -112,8 +131,8 @@ export class Player {
   }
 
   /**
-   * Where "Go to end" leads: to the last step so far. If that is no later than now, as after an action, the run goes on
-   * to its violation or its end. It may have neither, so it goes only as far as the frames.
+   * The last step so far. If that is no later than now, as after an action, the run goes on to its end. It may have
+   * none, so it goes only as far as the frames.
    */
   get endStep(): number {
     if (this.response === undefined) return this.step;
@@ -132,6 +151,8 @@ export class Player {
 
   /** The time for which playback holds on this step. A default sentence that recurs, as of a heartbeat, is read once. */
   #timeToReadMs(): number {
+    if (this.#stops?.isReadOnly)
+      return this.#stops.stopFrom(this.step - 1, 1) === this.step ? callMs : 0;
     const caption = this.frameAt(this.step)?.caption;
     if (this.speed !== 'auto' || caption?.step !== this.step) return 0;
     const isRepeated = (this.#firstShown.get(caption.text) ?? this.step) < this.step;
@@ -160,7 +181,7 @@ export class Player {
     return this.#command(() => request);
   }
 
-  /** Pauses, and returns the run file up to the step that is shown. */
+  /** Pauses, and returns the file of the whole run. */
   async save(): Promise<ClusterResponse['file']> {
     this.isPlaying = false;
     return (await this.#command(() => ({ type: 'save', step: this.step }), true))?.file;
@@ -187,6 +208,8 @@ export class Player {
     const { speed, atUs } = this;
     const gapUs = next.atUs - (this.frameAt(this.step)?.atUs ?? 0);
     if (speed !== 'auto') return atUs + speed * elapsedMs * 1000;
+    // The steps between two calls are hidden, so they take no time.
+    if (this.#stops?.isReadOnly) return Number.POSITIVE_INFINITY;
     if (!next.isTimed) return atUs + (gapUs * elapsedMs) / untimedStepMs;
     const latencies = this.inFlight
       .map(({ sent, ended }) => (ended?.atUs ?? 0) - sent.atUs)

@@ -1,7 +1,7 @@
 /** The playback controls: play and pause, single steps, the time slider and the speed. */
 import type { Frame } from '../../cluster/protocol.ts';
 import { button, el, svg } from '../dom.ts';
-import type { Player } from './player.ts';
+import type { Player, Stops } from './player.ts';
 
 const speeds = [
   ['auto', 'automatic'],
@@ -11,15 +11,6 @@ const speeds = [
   ['0.3', '1/3 speed'],
   ['1', 'real time'],
 ] as const;
-
-/** Lets a page count the steps of a run in its own way. Where it returns undefined, the toolbar's own way applies. */
-export interface Stops {
-  /** The step before or after `step` at which Previous and Next stop. */
-  stopFrom(step: number, direction: -1 | 1): number | undefined;
-  describePosition(): string | undefined;
-  /** Whether the run is only shown, so that the simulator must not continue it at its end. */
-  readonly isReadOnly: boolean;
-}
 
 export class Toolbar {
   readonly element: HTMLElement;
@@ -76,7 +67,7 @@ export class Toolbar {
       icon('M2 2v8M9.5 2l-4 4 4 4', 'Go to start', () => this.goTo(() => 0)),
       icon('M8 2L4 6l4 4', 'Previous step', () => this.stepBack()),
       icon('M4 2l4 4-4 4', 'Next step', () => this.stepForward()),
-      icon('M10 2v8M2.5 2l4 4-4 4', 'Go to end', () => this.goTo(() => player.endStep)),
+      icon('M10 2v8M2.5 2l4 4-4 4', 'Go to end', () => player.goToEnd()),
       speed,
       el('span', { class: 'time' }, [this.#slider, this.#clock]),
     ]);

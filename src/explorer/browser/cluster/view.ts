@@ -10,11 +10,11 @@ import type {
 import { attachStyledRoot, button, el } from '../dom.ts';
 import { playWhileVisible } from './autoplay.ts';
 import { NodeList } from './node-list.ts';
-import { Player } from './player.ts';
+import { Player, type Stops } from './player.ts';
 import { SetupForm } from './setup-form.ts';
 import { Stage } from './stage.ts';
 import { clusterStyle } from './style.ts';
-import { formatClock, type Stops, setText, Toolbar } from './toolbar.ts';
+import { formatClock, setText, Toolbar } from './toolbar.ts';
 
 export interface MountOptions {
   /** The accessible name. */
@@ -28,8 +28,8 @@ export interface MountOptions {
   /** An element of the page that gets the playback controls, which then serve the whole page. */
   readonly controlsIn?: HTMLElement;
   readonly stops?: Stops;
-  /** Returns a URL that opens the run. If given, the view has a button that copies the link. */
-  readonly linkTo?: ((file: RunFile) => Promise<string>) | undefined;
+  /** Returns a URL that opens the run at the step. If given, the view has a button that copies the link. */
+  readonly linkTo?: ((file: RunFile, step: number) => Promise<string>) | undefined;
   /** Called when playback is paused and the session is at the step that is shown. */
   readonly onPause?: () => void | Promise<void>;
   readonly onPlay?: () => void;
@@ -50,7 +50,7 @@ export interface ClusterElement extends HTMLElement {
   redraw(): void;
   /** Pauses, and shows the state after this number of steps. */
   goTo(step: number): Promise<unknown>;
-  /** Pauses, and returns the run up to the step that is shown. */
+  /** Pauses, and returns the whole run, also after a rewind. */
   runFile(): Promise<RunFile | undefined>;
 }
 
@@ -85,11 +85,15 @@ class ClusterView {
     this.#options = options;
     this.#window = owner.defaultView;
     this.#reducedMotion = this.#window?.matchMedia?.('(prefers-reduced-motion: reduce)');
-    const player = new Player(api, {
-      draw: () => this.#draw(),
-      synchronized: () => this.#onPaused(),
-      failed: (error) => this.#fail(error),
-    });
+    const player = new Player(
+      api,
+      {
+        draw: () => this.#draw(),
+        synchronized: () => this.#onPaused(),
+        failed: (error) => this.#fail(error),
+      },
+      options.stops,
+    );
     this.#player = player;
     this.#toolbar = new Toolbar(player, options.stops);
     this.#form = new SetupForm((request) => {
@@ -261,10 +265,10 @@ class ClusterView {
     setTimeout(() => URL.revokeObjectURL(href), 10_000);
   }
 
-  async #copyLink(linkTo: (file: RunFile) => Promise<string>): Promise<void> {
+  async #copyLink(linkTo: NonNullable<MountOptions['linkTo']>): Promise<void> {
     const file = await this.#runFile();
     if (file === undefined) return;
-    const href = await linkTo(file);
+    const href = await linkTo(file, this.#player.step);
     const isCopied = await this.#window?.navigator.clipboard?.writeText(href).then(
       () => true,
       () => false,

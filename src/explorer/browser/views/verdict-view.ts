@@ -42,6 +42,9 @@ type Checked = AnySystem | AnyTransitionSystem;
 const duplicationAdvice =
   'if the protocol tolerates duplicates, add { safetyOnly: true, scope: { duplication: true } }, which often needs far fewer states';
 
+/** A note's closing sentence that only advises an option of the command, for which a reader has no field. */
+const commandAdvice = /(?<=\.) (?:If|To see it,) [^.]* --scope [^.]*\.$/;
+
 const weakerGuards =
   'a page can miss a forgotten yield*, a variable that helpers share, and a TypeError that a catch hides; run npx counterpoint check on the design too';
 
@@ -64,7 +67,7 @@ export function verdictView(
   return styled(
     el('div', { class: 'verdict-view' }, [
       propertyTable(system, result),
-      ...warningsAndNotes(result).map((text) => el('p', {}, [text])),
+      ...warningsAndNotes(result).map((text) => el('p', {}, [text.replace(commandAdvice, '')])),
       summaryList(system, evidence),
       counterexampleOf(system, result, options),
     ]),
