@@ -59,7 +59,7 @@ const machineSummaries = {
 };
 
 export async function analyse(job: Job, exports: Exports, progress: OnProgress): Promise<Analysis> {
-  if (job.action === 'grade') return gradeLab(job.lab, exports as Rules, job.file);
+  if (job.action === 'grade') return gradeLab(job.lab, reportingCalls(exports, progress), job.file);
   const { system, explain } = await subjectOf(exports);
   if (job.action === 'check') {
     const analysis = checkSystem(system, job.settings, progress);
@@ -222,6 +222,22 @@ async function replayLink(system: AnySystem, link: string): Promise<Analysis> {
       `The linked run does not replay on the code in this editor: ${(error as Error).message}. A link holds no code, so paste the sender's module here and reload the page.`,
     );
   }
+}
+
+/** The exports, with each call of a function reported as progress. */
+function reportingCalls(exports: Exports, progress: OnProgress): Rules {
+  const reporting =
+    (rule: Rules[string]): Rules[string] =>
+    (...args) => {
+      progress(() => 'Running …');
+      return rule(...args);
+    };
+  return Object.fromEntries(
+    Object.entries(exports as Rules).map(([name, rule]) => [
+      name,
+      typeof rule === 'function' ? reporting(rule) : rule,
+    ]),
+  );
 }
 
 async function gradeLab(name: string, rules: Rules, file: string): Promise<Analysis> {

@@ -27,12 +27,33 @@ export function loadDraft(file: string, place: Place): Draft {
   }
 }
 
+/** False once the storage has refused an edit, which is then newer than the stored draft. */
+let isSaved = true;
+
 /** Returns false if the browser denies storage or the storage is full. */
 export function saveDraft(file: string, place: Place, draft: Draft): boolean {
   try {
     localStorage.setItem(keyOf(file, place), JSON.stringify(draft));
-    return true;
+    isSaved = true;
   } catch {
-    return false;
+    isSaved = false;
   }
+  return isSaved;
+}
+
+/** Reports each draft that another tab saves, until `signal` aborts. */
+export function watchDraft(
+  file: string,
+  place: Place,
+  onSaved: (draft: Draft) => void,
+  signal: AbortSignal,
+): void {
+  const report = (): void => onSaved(loadDraft(file, place));
+  addEventListener(
+    'storage',
+    ({ key, newValue }) => key === keyOf(file, place) && newValue !== null && report(),
+    { signal },
+  );
+  // A page that returns from the browser's history has missed the events.
+  addEventListener('pageshow', ({ persisted }) => persisted && isSaved && report(), { signal });
 }

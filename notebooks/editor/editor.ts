@@ -2,12 +2,12 @@
 
 import type { RunFile } from 'counterpoint';
 import { mountCluster } from '../../src/explorer/browser/cluster/index.ts';
-import { linkOf } from '../../src/reports/page/run-link.ts';
+import { fragmentOf } from '../../src/reports/page/run-link.ts';
 import { chartPane, describeProblem } from './chart-pane.ts';
 import { codeArea } from './code-area.ts';
 import { libraryCompletion } from './completion.ts';
 import { button, create } from './dom.ts';
-import { loadDraft, type Place, saveDraft } from './draft.ts';
+import { type Draft, loadDraft, type Place, saveDraft, watchDraft } from './draft.ts';
 import { createOutliner } from './outliner.ts';
 import type { Action, Example, Job, Report, Settings } from './protocol.ts';
 import { reportView } from './report-view.ts';
@@ -17,6 +17,8 @@ import { editorWorker, JobError, type WorkerClient } from './worker-client.ts';
 const actionNames = { check: 'Check', run: 'Run', fuzz: 'Fuzz' } as const;
 /** The pause in typing after which the code is outlined again. */
 const outlineDelayMs = 600;
+/** The time that one call of a lab's rule gets, as in the command. */
+const callLimitMs = 10_000;
 
 export interface Editor {
   readonly element: HTMLElement;
@@ -27,6 +29,8 @@ export interface Editor {
 interface EditorOptions {
   /** An encoded run, which is replayed at once. */
   readonly link?: string | undefined;
+  /** The step at which the linked run opens. */
+  readonly step?: number | undefined;
   /** Draws the statechart at once. Otherwise nothing is run or loaded until the reader asks for it. */
   readonly showsChart?: boolean;
   /** Whose draft is edited. */
@@ -35,7 +39,7 @@ interface EditorOptions {
 
 export function createEditor(
   example: Example,
-  { link, showsChart = false, place = 'lesson' }: EditorOptions = {},
+  { link, step, showsChart = false, place = 'lesson' }: EditorOptions = {},
 ): Editor {
   const { file, lab, actions = ['check', 'run', 'fuzz'] } = example;
   const draft = loadDraft(file, place);
@@ -48,6 +52,10 @@ export function createEditor(
   const chart = chartPane(outliner);
   let worker: WorkerClient | undefined;
   let outlineTimer: ReturnType<typeof setTimeout> | undefined;
+  let callTimer: ReturnType<typeof setTimeout> | undefined;
+  let isFollowing = false;
+  const disposal = new AbortController();
+  watchDraft(file, place, follow, disposal.signal);
 
   const code = codeArea({
     file,
@@ -62,12 +70,33 @@ export function createEditor(
     settings.follow(source);
     const changes = { settings: settings.values(), ...(source !== example.source && { source }) };
     command.textContent = commandFor(example, changes.settings);
-    if (!saveDraft(file, place, changes))
+    if (!isFollowing && !saveDraft(file, place, changes))
       footer.textContent = 'This browser does not save your edits: download the file to keep them.';
     // Mark the previous verdict as stale, since it does not apply to the edited code.
     element.classList.toggle('is-stale', status.textContent !== '');
     clearTimeout(outlineTimer);
     if (!chart.element.hidden) outlineTimer = setTimeout(() => void chart.draw(), outlineDelayMs);
+  }
+
+  /** Takes over the edit of another tab. Saving it again could overwrite what has been typed there since. */
+  function follow({ source = example.source, settings: saved }: Draft): void {
+    isFollowing = true;
+    if (source !== code.text()) code.replace(source);
+    if (saved !== undefined && JSON.stringify(saved) !== JSON.stringify(settings.values()))
+      settings.reset(saved);
+    isFollowing = false;
+  }
+
+  /** The grader reports while it calls the rules, so a silence means that one of the calls does not return. */
+  function watchCalls(): void {
+    clearTimeout(callTimer);
+    callTimer = setTimeout(() => {
+      clear();
+      show(
+        'editor-error',
+        `No points: the code takes longer than ${callLimitMs / 1000} s for one call; look for an infinite loop`,
+      );
+    }, callLimitMs);
   }
 
   function show(className: string, text: string, isRunning = false): void {
@@ -97,31 +126,39 @@ export function createEditor(
     worker = jobWorker;
     show('', 'Running …', true);
     try {
-      const report = await jobWorker.request<Report>({ kind: 'job', job }, (text) =>
-        show('', text, true),
-      );
+      const report = await jobWorker.request<Report>({ kind: 'job', job }, (text) => {
+        show('', text, true);
+        if (job.action === 'grade') watchCalls();
+      });
       show(report.verdict, report.summary);
       code.mark(report.problem);
       if (report.problem?.line !== undefined)
         results.append(create('p', { className: 'editor-error' }, describeProblem(report.problem)));
       // A lab's runs use the grader's systems, so they cannot be opened in the playground.
-      const linkTo = lab === undefined ? (run: RunFile) => runUrl(file, place, run) : undefined;
-      const view = (finding: number, title: string) =>
-        mountCluster((request) => jobWorker.request({ kind: 'cluster', finding, request }), {
-          title,
-          linkTo,
-        });
+      const linkTo =
+        lab === undefined ? (run: RunFile, at?: number) => runUrl(file, place, run, at) : undefined;
+      const view = (finding: number, title: string) => {
+        const cluster = mountCluster(
+          (request) => jobWorker.request({ kind: 'cluster', finding, request }),
+          { title, linkTo },
+        );
+        if (job.action === 'replay' && step !== undefined) void cluster.goTo(step);
+        return cluster;
+      };
       results.append(...reportView(report, { view, linkTo, code: job }));
     } catch (error) {
       if (!(error instanceof JobError)) throw error;
       code.mark(error.problem);
       show('editor-error', describeProblem(error.problem));
+    } finally {
+      clearTimeout(callTimer);
     }
   }
 
   function clear(): void {
     results.replaceChildren();
     worker?.stop();
+    clearTimeout(callTimer);
     code.mark(undefined);
     element.classList.remove('is-stale');
     show('', '');
@@ -201,6 +238,7 @@ export function createEditor(
       clear();
       clearTimeout(outlineTimer);
       outliner.stop();
+      disposal.abort();
     },
   };
 }
@@ -218,8 +256,10 @@ function commandFor(
 }
 
 /** The playground's URL for a run of an example. It holds no code. */
-async function runUrl(example: string, place: Place, run: RunFile): Promise<string> {
-  const hash = new URLSearchParams({ example, run: await linkOf(run) });
+async function runUrl(example: string, place: Place, run: RunFile, step?: number): Promise<string> {
+  const hash = new URLSearchParams(
+    `example=${encodeURIComponent(example)}&${await fragmentOf(run, step)}`,
+  );
   if (place === 'lesson') hash.set('draft', place);
   return new URL(`playground.html#${hash}`, location.href).href;
 }

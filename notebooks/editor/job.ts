@@ -4,6 +4,7 @@ import { loadModule, problemOf } from './module.ts';
 import type { Job, Problem } from './protocol.ts';
 
 export async function runJob(job: Job, progress: OnProgress): Promise<Analysis | Problem> {
+  progress(() => 'Running …');
   try {
     const analysis = await analyse(job, await loadModule(job.source), progress);
     if (analysis.thrown === undefined) return analysis;

@@ -1,6 +1,6 @@
 /**
  * The playground: an editor with a choice of examples. The URL fragment is `#example=FILE`, with `&run=...` for a
- * linked run, and `&draft=lesson` if that is a run of the code in a lesson's editor.
+ * linked run, `&step=N` for a step of it, and `&draft=lesson` if that is a run of the code in a lesson's editor.
  */
 import { create } from './dom.ts';
 import { createEditor, type Editor } from './editor.ts';
@@ -59,6 +59,7 @@ export function createPlayground(examples: readonly Example[]): HTMLElement {
       example &&
       createEditor(example, {
         link: hashParameters.get('run') ?? undefined,
+        step: hashParameters.has('step') ? Number(hashParameters.get('step')) : undefined,
         showsChart: true,
         place: hashParameters.get('draft') === 'lesson' ? 'lesson' : 'playground',
       });

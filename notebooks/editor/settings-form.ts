@@ -16,7 +16,8 @@ export interface SettingsForm {
   values(): Settings;
   /** Adapts the form to changed code, which may no longer be the example. */
   follow(source: string): void;
-  reset(): void;
+  /** Returns to the example's values, except for those given. */
+  reset(saved?: Partial<Settings>): void;
 }
 
 export function settingsForm(
@@ -77,5 +78,10 @@ export function settingsForm(
     ...(bugs.length === 0 ? [] : [bugLabel, fix]),
     create('div', { className: 'editor-fields' }, ...inputs.map(({ label }) => label)),
   );
-  return { element, values: () => values, follow, reset: () => update(initial) };
+  return {
+    element,
+    values: () => values,
+    follow,
+    reset: (kept) => update({ ...initial, ...kept }),
+  };
 }

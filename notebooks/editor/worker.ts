@@ -9,6 +9,8 @@ import { libraryNames, problemOf } from './module.ts';
 import type { Request, RequestMessage, ResponseMessage } from './protocol.ts';
 
 const progressIntervalMs = 200;
+/** Progress is also reported from within a design's code, where the global clock is guarded. */
+const now = performance.now.bind(performance);
 const respond = (message: ResponseMessage): void => postMessage(message);
 
 let analysis: Analysis | undefined;
@@ -34,10 +36,10 @@ async function handle(id: number, request: Request): Promise<ResponseMessage> {
       (error) => ({ id, kind: 'error', problem: problemOf(error, request.source) }),
     );
   }
-  let reportedAt = performance.now();
+  let reportedAt = Number.NEGATIVE_INFINITY;
   const outcome = await runJob(request.job, (text) => {
-    if (performance.now() - reportedAt < progressIntervalMs) return;
-    reportedAt = performance.now();
+    if (now() - reportedAt < progressIntervalMs) return;
+    reportedAt = now();
     respond({ id, kind: 'progress', text: text() });
   });
   if (!('report' in outcome)) return { id, kind: 'error', problem: outcome };

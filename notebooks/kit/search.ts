@@ -64,7 +64,16 @@ export function createSearch(sections: readonly Section[]): (query: string) => r
   index.addAll(sections.map((section, id) => ({ ...section, id })));
   return (query) => {
     const exact = index.search(query);
-    const hits = exact.length > 0 ? exact : index.search(query, { fuzzy: 0.2 });
+    const found = exact.length > 0 ? exact : index.search(query, { fuzzy: 0.2 });
+    // Someone who types a name such as `defineSystem` wants that export, even if its page lacks the other words.
+    const words = wordsOf(query.toLowerCase());
+    const isName = ({ kind, title }: Section): boolean =>
+      kind === 'API' && /.[A-Z]/.test(title) && words.includes(title.toLowerCase());
+    const named = index.search(query, {
+      combineWith: 'OR',
+      filter: ({ id }) => isName(sections[id] as Section),
+    });
+    const hits = [...named, ...found];
     const phrase = phraseOf(query);
     const ranked = hits.map(({ id, score, terms }) => {
       const section = sections[id] as Section;
@@ -72,13 +81,11 @@ export function createSearch(sections: readonly Section[]): (query: string) => r
       const hasPhrase =
         wordsOf(query).length > 1 &&
         [title, heading, text].some((field) => phraseOf(field).includes(phrase));
-      // Someone who types a name such as `defineSystem` wants that export.
-      const isName = kind === 'API' && title === query.trim() && /.[A-Z]/.test(title);
       const { tier, weight } = kinds[kind];
       return {
         section,
         terms,
-        tier: isName ? -1 : tier,
+        tier: isName(section) ? -1 : tier,
         score: score * weight * (hasPhrase ? 3 : 1) * (pointers.has(heading) ? 0.2 : 1),
       };
     });

@@ -44,6 +44,17 @@ test('a phrase outranks its scattered words, and a page is listed once', () => {
   expect(urlsFor('exit code', ...sections)).toEqual(['b#two', 'a#one']);
 });
 
+test.each(['defineSystem options', 'definesystem', 'defineSystem()'])(
+  '%s finds that export first',
+  (query) => {
+    const sections = [
+      section('Lesson', 'lesson', 'defineSystem has options. Call defineSystem with them.'),
+      { ...section('API', 'api', 'Declares nodes.'), title: 'defineSystem' },
+    ];
+    expect(urlsFor(query, ...sections)).toEqual(['api', 'lesson']);
+  },
+);
+
 test('an abbreviation and its full form find each other', () => {
   const sections = [
     section('Lesson', 'full', 'Two-phase commit blocks.'),
