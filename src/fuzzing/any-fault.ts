@@ -6,7 +6,7 @@ import type { Fault, ProcessFault } from '../model/situation/faults.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { catalogue, faultKinds } from '../simulator/faults/catalogue.ts';
-import { crashPointsOf, pointName } from '../simulator/faults/crash-points.ts';
+import { pointCounts, pointName } from '../simulator/faults/crash-points.ts';
 import { failingNodes } from '../simulator/faults/failing-nodes.ts';
 import { livenessOf } from '../simulator/verdicts/unfinished.ts';
 import { type Bounds, faultArbitrary } from './generated-faults.ts';
@@ -94,9 +94,7 @@ export function crashPointsIn(
     ),
   );
   return nodes.flatMap((node) => {
-    const times = new Map<string, number>();
-    for (const { message, nth } of crashPointsOf(trace, node)) times.set(message, nth);
-    const occurrences = [...times].map(([message, count]): Occurrences => {
+    const occurrences = [...pointCounts(trace, node)].map(([message, count]): Occurrences => {
       return { message, times: count, isRecord: recordNames.has(message) };
     });
     return occurrences.length === 0 ? [] : [{ node, occurrences }];

@@ -8,7 +8,7 @@ import type { CrashPoint, Fault } from '../model/situation/faults.ts';
 import { type Activity, mergeActivities } from '../model/system/activity.ts';
 import type { AuditResult, OpaqueExecution } from '../model/system/opaque-execution.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import { crashPointsOf } from '../simulator/faults/crash-points.ts';
+import { pointCounts } from '../simulator/faults/crash-points.ts';
 import type { Run, RunOptions } from '../simulator/options.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { runUntilStorm } from './storms.ts';
@@ -105,9 +105,7 @@ export function passesInStart({ start }: Survey, fault: Fault): number {
   const { node, point } = fault as { readonly node?: string; readonly point?: CrashPoint };
   if (node === undefined || point === undefined) return 0;
   if (fault.fault === 'crash' || fault.fault === 'kill')
-    return (
-      crashPointsOf(start, node).findLast(({ message }) => message === point.message)?.nth ?? 0
-    );
+    return pointCounts(start, node).get(point.message ?? '') ?? 0;
   return start.filter(
     ({ decision }) =>
       decision.type === 'deliver' &&

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { run } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { crashTable } from '../../src/studies/index.ts';
+import { crashPointsOf, crashTable } from '../../src/studies/index.ts';
 
-const rows = crashTable(twoPhaseCommit, { seed: 1, scenario: 'fault-free' });
+const faultFree = { seed: 1, scenario: 'fault-free' };
+const rows = crashTable(twoPhaseCommit, faultFree);
 
 describe('what if it crashes right here', () => {
   it('tests a crash before and after each message and record of each node, twice', () => {
@@ -35,6 +37,18 @@ describe('what if it crashes right here', () => {
       expect(row.outcome, JSON.stringify(row.point)).toBe('recovered');
       expect(Object.values(row.states)).not.toContain('prepared');
     }
+  });
+
+  it('lists the points in the order of time, so no abort follows a commit', () => {
+    const commits = crashPointsOf(
+      run(twoPhaseCommit, { ...faultFree, trace: true }).trace,
+      'coordinator',
+    ).map((point) => {
+      const faults = [{ fault: 'crash', node: 'coordinator', point, forMs: 500 }] as const;
+      return run(twoPhaseCommit, { ...faultFree, faults }).end.observed.decided.p1 === 'commit';
+    });
+    expect(new Set(commits).size).toBe(2);
+    expect(commits).toEqual(commits.toSorted());
   });
 
   it('names the nearest node when there is none of that name', () => {

@@ -17,7 +17,7 @@ import { explain } from '../../reports/explanation/explain.ts';
 import { unreachedSentence } from '../../reports/story/framing.ts';
 import { trafficWarning } from '../../reports/text/traffic-warning.ts';
 import { resolvePreset } from '../../simulator/aiming/resolve-preset.ts';
-import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
+import { pointCounts } from '../../simulator/faults/crash-points.ts';
 import { combineListeners } from '../../simulator/listeners.ts';
 import { scenarioOf } from '../../simulator/run-settings.ts';
 import { requireEvidence } from '../../simulator/verdicts/evidence.ts';
@@ -268,8 +268,7 @@ function assertCrashPointsReached(
   const isMissed = (fault: Fault): boolean => fault === missed;
   const remainingFaults = faults.filter((fault) => !isMissed(fault));
   const { trace } = run(system, { ...options, faults: remainingFaults, trace: true });
-  const occurrences = new Map<string, number>();
-  for (const { message, nth } of crashPointsOf(trace, node)) occurrences.set(message, nth);
+  const occurrences = pointCounts(trace, node);
   const points = [...occurrences].map(
     ([message, nth]) => `${nth > 1 ? `1..${nth}` : '1'}:${message}`,
   );

@@ -192,26 +192,41 @@ function positionRank(position: CrashPosition): number {
 }
 
 /**
- * Lists the node's crash points in order: before and after each message and log record. The node's startup has none,
- * because it is not a decision.
+ * Lists the node's crash points in the order of time: before and after each message and log record. The node's startup
+ * has none, because it is not a decision.
  */
 export function crashPointsOf(trace: readonly TraceEntry[], node: NodeId): readonly NamedPoint[] {
   const counts = new Map<string, number>();
   const points: NamedPoint[] = [];
-  const addPoints = (message: string): void => {
+  /** Adds the point before the message, and returns the one after it. */
+  const begin = (message: string): NamedPoint => {
     const nth = (counts.get(message) ?? 0) + 1;
     counts.set(message, nth);
-    points.push({ moment: 'before', nth, message }, { moment: 'after', nth, message });
+    points.push({ moment: 'before', nth, message });
+    return { moment: 'after', nth, message };
   };
   for (const { decision, effects } of trace) {
+    // A message is received once its step has ended, and a forced record is written later still, when it is durable.
+    const afterStep: NamedPoint[] = [];
     if (decision.type === 'deliver' && nodeOfAddress(decision.to) === node)
-      addPoints(decision.message.type);
+      afterStep.push(begin(decision.message.type));
     for (const effect of effects) {
       const name = pointName(effect);
-      if (name !== undefined && nodeOfAddress(processOf(effect)) === node) addPoints(name);
+      if (name !== undefined && nodeOfAddress(processOf(effect)) === node)
+        (isForced(effect) ? afterStep : points).push(begin(name));
     }
+    points.push(...afterStep);
   }
   return points;
+}
+
+/** How often each message and record of the node's crash points occurs. */
+export function pointCounts(
+  trace: readonly TraceEntry[],
+  node: NodeId,
+): ReadonlyMap<string, number> {
+  const starts = crashPointsOf(trace, node).filter(({ moment }) => moment === 'before');
+  return new Map(starts.map(({ message, nth }) => [message, nth]));
 }
 
 function processOf(effect: Executed): Address {
