@@ -5,6 +5,8 @@ import { runView, verdictView } from 'counterpoint/views';
 import { reportedProperty } from '../../src/reports/verdict/evidence.ts';
 import { explorerLink, fileOf } from './in-explorer.ts';
 
+export { pluralize as counted } from '../../src/reports/verdict/phrases.ts';
+
 function elementOf(markup: string): HTMLElement {
   const host = document.createElement('div');
   host.innerHTML = markup;

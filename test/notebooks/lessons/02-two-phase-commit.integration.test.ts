@@ -36,6 +36,8 @@ const suite = (shared: SharedPage): void => {
     expect(await text()).toContain('right after the first VOTE and restarts after 500 ms');
     expect(await text()).toContain('The run ends recovered');
     await page.getByRole('checkbox', { name: 'it restarts' }).uncheck();
+    await page.getByLabel('participants', { exact: true }).first().fill('1');
+    expect(await text()).toContain('With 1 participant it took 2 messages and 0 forced writes');
     await page.getByLabel('crash point').first().fill('16');
     expect(await text()).toContain('right after the first COMMIT and stays down');
     expect(await text()).toContain('The run ends blocked: p2, p3 are in doubt');
@@ -54,6 +56,7 @@ const suite = (shared: SharedPage): void => {
       });
       const states = `${distinct.toLocaleString('en')} distinct states.*\\sBounds\\s+no crash`;
       expect(await text()).toMatch(new RegExp(states));
+      expect((await page.locator('.verdict-view').allInnerTexts()).join()).not.toContain('--scope');
     }
   });
 
