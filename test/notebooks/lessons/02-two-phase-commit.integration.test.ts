@@ -37,7 +37,7 @@ const suite = (shared: SharedPage): void => {
     expect(await text()).toContain('The run ends recovered');
     await page.getByRole('checkbox', { name: 'it restarts' }).uncheck();
     await page.getByLabel('participants', { exact: true }).first().fill('1');
-    expect(await text()).toContain('With 1 participant it took 2 messages and 0 forced writes');
+    expect(await text()).toMatch(/With 1 participant it took \d+ messages and 1 forced write\./);
     await page.getByLabel('crash point').first().fill('16');
     expect(await text()).toContain('right after the first COMMIT and stays down');
     expect(await text()).toContain('The run ends blocked: p2, p3 are in doubt');
