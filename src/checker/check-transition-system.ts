@@ -28,12 +28,20 @@ import { sharedParts } from './states/shared-parts.ts';
 import { KeyedSymmetry } from './symmetry/keyed-symmetry.ts';
 import { type SymmetricSets, symmetricSets } from './symmetry/symmetric-sets.ts';
 
+/**
+ * A mutation mostly shows in the first states, and only frozen states catch one that is undone or never ends. So a search
+ * freezes `frozenStates` of them, and starts again without freezing if there are more.
+ */
 export function checkTransitionSystem(
   system: AnyTransitionSystem,
   options: ValidatedOptions,
+  frozenStates = 1000,
 ): CheckResult {
-  const run = (freezes: boolean) =>
-    withRestarts(system.name, options, () => runCheck(system, options, freezes));
+  const run = (freezes: boolean, { maxStates } = options) =>
+    withRestarts(system.name, options, () => runCheck(system, { ...options, maxStates }, freezes));
+  if (options.maxStates <= frozenStates || options.symmetry) return run(true);
+  const first = run(true, { ...options, maxStates: frozenStates });
+  if (first.distinct <= frozenStates) return first;
   try {
     return run(false);
   } catch (error) {

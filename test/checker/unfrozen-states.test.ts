@@ -1,7 +1,14 @@
 /** The search of a transition system freezes no state. It must still find what a naive search finds, and reject mutations. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { check, defineTransitionSystem } from '../../src/index.ts';
+import { validateCheckOptions } from '../../src/checker/check.ts';
+import { checkTransitionSystem } from '../../src/checker/check-transition-system.ts';
+import {
+  type AnyTransitionSystem,
+  type CheckOptions,
+  check,
+  defineTransitionSystem,
+} from '../../src/index.ts';
 import { canonical } from '../../src/model/data/plain-data.ts';
 import { checkWithBoth, hasSpin } from '../cli/second-opinion.ts';
 import { expectIfPinned, soakSeed } from '../seeds.ts';
@@ -63,6 +70,10 @@ function systemOf(recipe: Recipe, touch?: (place: (typeof places)[number], state
   });
 }
 
+/** These systems are small, so only their first state is frozen. */
+const checkUnfrozen = (system: AnyTransitionSystem, options: CheckOptions = {}) =>
+  checkTransitionSystem(system, validateCheckOptions(options), 1);
+
 /** A breadth-first search over canonical strings. */
 function naiveSearch(recipe: Recipe) {
   const found = new Map([[canonical(start()), { state: start(), depth: 0 }]]);
@@ -82,7 +93,7 @@ test('counts, verdicts and the lengths of counterexamples are those of a naive s
   let violations = 0;
   const property = fc.property(recipes, (recipe) => {
     const { keys, badDepth, isChanged } = naiveSearch(recipe);
-    const result = check(systemOf(recipe), { stopAtViolation: false });
+    const result = checkUnfrozen(systemOf(recipe), { stopAtViolation: false });
     const [good, kept] = result.properties;
     expect(result.distinct).toBe(keys.length);
     expect(result.generated).toBe(1 + keys.length * recipe.steps.length);
@@ -103,7 +114,7 @@ test.each(places)('a mutation in %s is rejected, however late it comes', (place)
       if (where === place && canonical(state) === late) state.cells.push({ value: 0 });
     });
     fc.pre(late !== keys[0]);
-    expect(() => check(system, { stopAtViolation: false, maxStates: 5000 })).toThrow(
+    expect(() => checkUnfrozen(system, { stopAtViolation: false, maxStates: 5000 })).toThrow(
       {
         next: /^next of "random" mutates its arguments/,
         invariant: /^property "touched" mutates the state that it reads.*the shortest path/,
@@ -124,7 +135,7 @@ test('a mutation of a state that is never expanded is rejected', () => {
       invariant('short', (list) => list.length < 7 || list.pop() === 1),
     ],
   });
-  expect(() => check(system)).toThrow(/property "short" mutates the state that it reads/);
+  expect(() => checkUnfrozen(system)).toThrow(/property "short" mutates the state that it reads/);
 });
 
 test('a generator that changes a state after yielding it is rejected', () => {
@@ -138,7 +149,7 @@ test('a generator that changes a state after yielding it is rejected', () => {
       yield { label: 'two', state };
     },
   });
-  expect(() => check(system)).toThrow(/next of "reusing" mutates its arguments/);
+  expect(() => checkUnfrozen(system)).toThrow(/next of "reusing" mutates its arguments/);
 });
 
 test.runIf(isFull && hasSpin)('Spin agrees on random systems', { timeout: 120_000 }, async () => {
@@ -159,7 +170,7 @@ test('a write to a state long after its expansion is rejected', () => {
       return n < 20 ? [{ label: 'on', state: { n: n + 1 } }] : [];
     },
   });
-  expect(() => check(system)).toThrow(/next of "keeping" mutates its arguments/);
+  expect(() => checkUnfrozen(system)).toThrow(/next of "keeping" mutates its arguments/);
 });
 
 test('two writes that cancel each other in different calls are rejected', () => {
@@ -172,5 +183,24 @@ test('two writes that cancel each other in different calls are rejected', () => 
       return targets.map((to) => ({ label: `${to}`, state: { n: to, list } }));
     },
   });
-  expect(() => check(system)).toThrow(/next of "reversing" mutates its arguments/);
+  expect(() => checkUnfrozen(system)).toThrow(/next of "reversing" mutates its arguments/);
+});
+
+test('a write that is undone, or feeds its own loop, is rejected in the first states', () => {
+  const systemWith = (write: (list: number[]) => void) =>
+    defineTransitionSystem({
+      name: 'early',
+      initial: () => [{ n: 0, list: [0, 1] }],
+      next({ n, list }) {
+        if (n === 500) write(list);
+        return n < 3000 ? [{ label: 'on', state: { n: n + 1, list } }] : [];
+      },
+      properties: ({ invariant }) => [invariant('any', () => true)],
+    });
+  const endless = (list: number[]) => {
+    for (const element of list) list.push(element);
+  };
+  for (const write of [(list: number[]) => list.reverse().reverse(), endless])
+    expect(() => check(systemWith(write))).toThrow(/mutates its arguments/);
+  expect(check(systemWith(() => {}))).toMatchObject({ verdict: 'holds', distinct: 3001 });
 });
