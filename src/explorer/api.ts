@@ -25,6 +25,8 @@ export interface ExplorerApi {
   calls(): Promise<TraceDocument | null>;
   charts(): Promise<DrawnCharts>;
   diagramUrl(diagram: Diagram, version: number): string;
+  /** Present if the run outlives the page, so that a reload needs no link to it. */
+  readonly keepsRun?: true;
   /** Leaves the session for one with the run of `body.link`, at `body.step`. */
   openLink(body: ActionBody): Promise<void>;
 }

@@ -22,7 +22,7 @@ const openSetup = (page: Page) => page.getByText('Scenario, parameters and rules
 describe.skipIf(!hasTool('chromium'))('the explorer', () => {
   const folder = folderWith({});
   const servers: ExplorerServer[] = [];
-  const parameters = { participants: 1, votes: 'yes' };
+  const parameters = { participants: 1, votes: 'yes' } as const;
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
@@ -100,6 +100,18 @@ describe.skipIf(!hasTool('chromium'))('the explorer', () => {
       const box = await page.locator('#error', { hasText: 'the link is damaged' }).boundingBox();
       expect(box && box.y + box.height).toBeLessThan(400);
     });
+  });
+
+  test('a reload of a served page keeps the steps after a link was copied or opened', async () => {
+    const page = await open(await addressOf('served'));
+    await press(page, 'Copy link');
+    const link = await page.getByRole('link', { name: 'Link to this run' }).getAttribute('href');
+    for (const tab of [page, await open(link ?? '')]) {
+      await tab.locator('.stage [data-node=p1]').click();
+      await isAt(tab, 'step 1 of 1');
+      await tab.reload();
+      await isAt(tab, 'step 1 of 1');
+    }
   });
 
   test('does not act on a run that another tab has started', async () => {

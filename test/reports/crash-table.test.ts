@@ -45,7 +45,8 @@ describe('what if it crashes right here', () => {
       'coordinator',
     ).map((point) => {
       const faults = [{ fault: 'crash', node: 'coordinator', point, forMs: 500 }] as const;
-      return run(twoPhaseCommit, { ...faultFree, faults }).end.observed.decided.p1 === 'commit';
+      const { observed } = run(twoPhaseCommit, { ...faultFree, faults }).end;
+      return Object(observed).decided.p1 === 'commit';
     });
     expect(new Set(commits).size).toBe(2);
     expect(commits).toEqual(commits.toSorted());

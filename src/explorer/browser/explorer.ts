@@ -65,10 +65,11 @@ export class Explorer {
     this.#statecharts.load(await this.api.charts());
   }
 
-  /** Puts the fragment into the address bar, and returns the whole URL. */
+  /** The URL with this fragment. A page that would lose its run in a reload also puts it into the address bar. */
   #setLink(fragment: string): string {
-    this.#window.history.replaceState(null, '', `#${fragment}`);
-    return this.#window.location.href;
+    const { href } = new URL(`#${fragment}`, this.#window.location.href);
+    if (!this.api.keepsRun) this.#window.history.replaceState(null, '', `#${fragment}`);
+    return href;
   }
 
   /** Sends an action and draws the response. Ignored while another action is in progress. */

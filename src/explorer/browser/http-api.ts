@@ -13,8 +13,14 @@ export const httpApi: ExplorerApi = {
   calls: () => request('/calls'),
   charts: () => request('/charts'),
   diagramUrl: (diagram, version) => `/${diagram}.svg?session=${session}&version=${version}`,
+  keepsRun: true,
   async openLink(body) {
+    // A reload keeps the tab's entry in the history, and returns to its session if the server still has that.
+    session = history.state?.session ?? 0;
+    if (session > 0 && (await request('/state').then(Boolean, () => false))) return;
+    session = 0;
     session = await request('/open', body);
+    history.replaceState({ session }, '');
   },
 };
 
