@@ -9,6 +9,7 @@ import {
   withPurityChecks,
 } from '../model/system/transition-system.ts';
 import {
+  type CheckOptions,
   type CheckResult,
   searchOptions,
   summarizeSearch,
@@ -30,18 +31,26 @@ import { type SymmetricSets, symmetricSets } from './symmetry/symmetric-sets.ts'
 
 /**
  * A mutation mostly shows in the first states, and only frozen states catch one that is undone or never ends. So a search
- * freezes `frozenStates` of them, and starts again without freezing if there are more.
+ * freezes `frozenStates` beyond the initial ones, and starts again without freezing if there are more.
  */
 export function checkTransitionSystem(
   system: AnyTransitionSystem,
   options: ValidatedOptions,
-  frozenStates = 1000,
+  frozenStates = 500,
 ): CheckResult {
-  const run = (freezes: boolean, { maxStates } = options) =>
-    withRestarts(system.name, options, () => runCheck(system, { ...options, maxStates }, freezes));
-  if (options.maxStates <= frozenStates || options.symmetry) return run(true);
-  const first = run(true, { ...options, maxStates: frozenStates });
-  if (first.distinct <= frozenStates) return first;
+  const run = (freezes: boolean, { onProgress }: CheckOptions = options) =>
+    withRestarts(system.name, options, () =>
+      runCheck(system, { ...options, ...(onProgress && { onProgress }) }, freezes),
+    );
+  const values = parameterValues(system.parameters ?? {}, options.parameters ?? {}, system.name);
+  const maxStates = withPurityChecks(system).initial(values).length + frozenStates;
+  if (options.maxStates <= maxStates || options.symmetry) return run(true);
+  // Unlike a budget of states, this ends the search without an audit of key order.
+  const first = run(true, {
+    onProgress: (progress) =>
+      progress.distinct <= maxStates && options.onProgress?.(progress) !== false,
+  });
+  if (first.distinct <= maxStates) return first;
   try {
     return run(false);
   } catch (error) {

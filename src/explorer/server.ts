@@ -27,7 +27,7 @@ export async function serve(
   searcher?: Searcher,
   documentOf?: Documenter,
 ): Promise<ExplorerServer> {
-  const controllers = [new SessionController(session, searcher, documentOf)];
+  const controllers = new Map([['', new SessionController(session, searcher, documentOf)]]);
   const respond = requestHandler(controllers);
   const server = createServer((request, response) => {
     respond(request, (server.address() as AddressInfo).port).then(
@@ -55,7 +55,7 @@ export async function serve(
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     close: () =>
       new Promise((resolve) => {
-        for (const controller of controllers) controller.end();
+        for (const controller of controllers.values()) controller.end();
         server.close(() => resolve());
         server.closeAllConnections();
       }),
@@ -70,8 +70,8 @@ interface Reply {
   readonly name?: string;
 }
 
-/** The first controller has the session of the command. Each opened link adds one. */
-function requestHandler(controllers: SessionController[]) {
+/** The first controller has the session of the command. Each opened link adds one, under an id that no later server has. */
+function requestHandler(controllers: Map<string, SessionController>) {
   let script: Promise<string> | undefined;
   const charts = new Map<SessionController, Promise<DrawnCharts>>();
   const handleGet = async (controller: SessionController, path: string): Promise<Reply> => {
@@ -122,8 +122,11 @@ function requestHandler(controllers: SessionController[]) {
   ): Promise<Reply> => {
     const hasRun = path === '/compare' || path === '/open';
     const body = await readBody(request, hasRun ? maxRunBytes : maxBodyBytes);
-    if (path === '/open')
-      return jsonReply(200, controllers.push(await controller.ofLink(body)) - 1);
+    if (path === '/open') {
+      const id = crypto.randomUUID();
+      controllers.set(id, await controller.ofLink(body));
+      return jsonReply(200, id);
+    }
     return jsonReply(
       200,
       path === '/cluster' ? controller.cluster(body) : controller.dispatch(path.slice(1), body),
@@ -133,7 +136,7 @@ function requestHandler(controllers: SessionController[]) {
   return async (request: IncomingMessage, port: number): Promise<Reply> => {
     rejectCrossSite(request, port);
     const [path = '/', query] = (request.url ?? '/').split('?');
-    const controller = controllers[Number(new URLSearchParams(query).get('session'))];
+    const controller = controllers.get(new URLSearchParams(query).get('session') ?? '');
     if (controller === undefined)
       throw new RequestError(404, 'the explorer was started again; reload this page');
     switch (request.method) {

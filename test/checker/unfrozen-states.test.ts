@@ -187,12 +187,12 @@ test('two writes that cancel each other in different calls are rejected', () => 
 });
 
 test('a write that is undone, or feeds its own loop, is rejected in the first states', () => {
-  const systemWith = (write: (list: number[]) => void) =>
+  const systemWith = (write: (list: number[]) => void, starts = 1) =>
     defineTransitionSystem({
       name: 'early',
-      initial: () => [{ n: 0, list: [0, 1] }],
+      initial: () => Array.from({ length: starts }, (_, n) => ({ n, list: [0, 1] })),
       next({ n, list }) {
-        if (n === 500) write(list);
+        if (n === 400) write(list);
         return n < 3000 ? [{ label: 'on', state: { n: n + 1, list } }] : [];
       },
       properties: ({ invariant }) => [invariant('any', () => true)],
@@ -201,6 +201,7 @@ test('a write that is undone, or feeds its own loop, is rejected in the first st
     for (const element of list) list.push(element);
   };
   for (const write of [(list: number[]) => list.reverse().reverse(), endless])
-    expect(() => check(systemWith(write))).toThrow(/mutates its arguments/);
+    for (const starts of [1, 1500])
+      expect(() => check(systemWith(write, starts))).toThrow(/mutates its arguments/);
   expect(check(systemWith(() => {}))).toMatchObject({ verdict: 'holds', distinct: 3001 });
 });

@@ -2,7 +2,7 @@
 import type { ActionBody, ExplorerApi } from '../api.ts';
 
 /** The server has a session for the command, and one for each opened link. */
-let session = 0;
+let session = '';
 
 export const httpApi: ExplorerApi = {
   state: () => request('/state'),
@@ -16,9 +16,9 @@ export const httpApi: ExplorerApi = {
   keepsRun: true,
   async openLink(body) {
     // A reload keeps the tab's entry in the history, and returns to its session if the server still has that.
-    session = history.state?.session ?? 0;
-    if (session > 0 && (await request('/state').then(Boolean, () => false))) return;
-    session = 0;
+    session = history.state?.session ?? '';
+    if (session !== '' && (await request('/state').then(Boolean, () => false))) return;
+    session = '';
     session = await request('/open', body);
     history.replaceState({ session }, '');
   },
