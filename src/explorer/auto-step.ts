@@ -3,12 +3,10 @@ import seedrandom from 'seedrandom';
 import { isFault } from '../model/relation/kinds.ts';
 import { isQuiescent } from '../simulator/verdicts/quiescence.ts';
 import { endingAt } from './ending.ts';
+import type { StopReason } from './labels.ts';
 import { goLive, simulatedSteps } from './live.ts';
 import { type Offer, offersOf } from './offers.ts';
 import type { ExplorerSession } from './session.ts';
-
-/** The reason why an automatic run stopped. */
-export type StopReason = 'settled' | 'nothing left' | 'quiescent' | 'bound';
 
 export interface AutoStepResult {
   readonly session: ExplorerSession;

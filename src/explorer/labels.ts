@@ -15,9 +15,11 @@ import type { DecisionKind } from '../model/relation/kinds.ts';
 import { timerLabel } from '../reports/diagrams/display-labels.ts';
 import { callFormat, isCancellation, isRequest, isResponse } from '../reports/explanation/calls.ts';
 import { formatMark, formatMessage, formatRecord, truncateText } from '../reports/story/words.ts';
-import type { StopReason } from './auto-step.ts';
 import { crashPointsOf } from './offers.ts';
 import type { PropertyStatus } from './property-status.ts';
+
+/** The reason why an automatic run stopped. */
+export type StopReason = 'settled' | 'nothing left' | 'quiescent' | 'bound';
 
 /** The heading for each kind of enabled decision. */
 export const headings: Readonly<Record<DecisionKind, string>> = {

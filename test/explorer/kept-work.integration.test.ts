@@ -123,7 +123,7 @@ describe.skipIf(!hasTool('chromium'))('the explorer', () => {
     const crash = () => second.locator('.stage [data-node=p1]').click();
     await crash();
     await second.locator('.notice', { hasText: 'changed in another window' }).waitFor();
-    expect(await (await fetch(`${url}state`)).json()).toMatchObject({ last: 0 });
+    expect(await (await second.request.get(`${url}state`)).json()).toMatchObject({ last: 0 });
     await openSetup(second);
     await second.locator('.setup [name=seed][value="7"]').waitFor();
     await crash();
