@@ -1,4 +1,4 @@
-/** The search of a transition system freezes no state. It must still find what a naive search finds, and reject mutations. */
+/** A large search of a transition system freezes only its first states. It must still find what a naive search finds, and reject mutations. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { validateCheckOptions } from '../../src/checker/check.ts';

@@ -57,24 +57,24 @@ function searchFor(
     known[emptiedOf(index)] === 'found' || isGoal(space.view(index));
 
   /**
-   * Resends give a few nodes very many sets of messages. So the search goes on from the state that has waited least for news,
-   * which is a step of the protocol that brings the nodes where they have not been.
+   * Resends give a few nodes very many sets of messages. So the search is best-first: it expands the state with the fewest
+   * steps since an ordinary step last reached a new emptied state.
    */
   const search = (start: number): Way => {
     if (isGood(start)) return 'found';
     const reached = new Set([start]);
     const seen = new Set([emptiedOf(start)]);
-    const byWait: number[][] = [[start]];
+    const byIdleSteps: number[][] = [[start]];
     let leavesBounds = false;
     while (reached.size <= goalSearchStates) {
-      const wait = byWait.findIndex((states) => states.length > 0);
-      const source = byWait[wait]?.pop();
+      const idleSteps = byIdleSteps.findIndex((states) => states.length > 0);
+      const source = byIdleSteps[idleSteps]?.pop();
       if (source === undefined) {
         if (leavesBounds) return 'beyond';
         for (const emptied of seen) known[emptied] ??= 'none';
         return 'none';
       }
-      byWait[wait + 1] ??= [];
+      byIdleSteps[idleSteps + 1] ??= [];
       const steps: [target: number, label: Decisions][] = [];
       space.expand(source, (target, _isNew, label) => {
         if (without === undefined || !label.some(without)) steps.push([target, label]);
@@ -86,9 +86,9 @@ function searchFor(
         if (target < 0 || reached.has(target)) continue;
         if (isGood(target)) return 'found';
         reached.add(target);
-        const isNews = !seen.has(emptiedOf(target)) && isOrdinary(label);
+        const isNew = !seen.has(emptiedOf(target)) && isOrdinary(label);
         seen.add(emptiedOf(target));
-        byWait[isNews ? 0 : wait + 1]?.push(target);
+        byIdleSteps[isNew ? 0 : idleSteps + 1]?.push(target);
       }
     }
     return 'unfinished';
@@ -99,6 +99,6 @@ function searchFor(
 
 const ordinarySteps = ['deliver', 'durable', 'choose', 'invoke', 'restart', 'mend'];
 
-/** Timeouts and faults can bring news without end, or lead away from the goal. */
+/** Timeouts and faults can reach new states without end, or lead away from the goal. */
 const isOrdinary = (label: Decisions): boolean =>
   label.every((step) => ordinarySteps.includes(step.type) && !('crashAfter' in step));
